@@ -3,6 +3,10 @@ package io.lynse.cli.client;
 /** Thrown when the HTTP response status is not 200, or the body is not from this API. */
 public final class HttpStatusException extends RuntimeException {
 
+    /** Follows the message of a 403, in which the server names the missing role. */
+    static final String ROLE_ADVICE =
+            "\nPass a key with the required role in --api-key or LYNSE_API_KEY.";
+
     private final int status;
     private final boolean hasMessage;
     private final boolean sentKey;
@@ -17,6 +21,7 @@ public final class HttpStatusException extends RuntimeException {
     /** Returns the message, with the action for a key problem, safe for a terminal. */
     public String explanation() {
         String message = TerminalText.escapeExcept(String.valueOf(getMessage()).strip(), "\n");
+        if (status == 403) return message + ROLE_ADVICE;
         if (status != 401) return message;
         return message
                 + (sentKey

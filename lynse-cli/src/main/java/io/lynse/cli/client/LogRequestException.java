@@ -48,6 +48,7 @@ public final class LogRequestException extends RuntimeException {
                 error.has("message")
                         ? describe(error)
                         : "%s returned HTTP %d: %s".formatted(uri.getPath(), status, excerpt(body));
+        if (status == 403) message += HttpStatusException.ROLE_ADVICE;
         if (status == 401) message += "\nPass the server's key with --api-key or LYNSE_API_KEY.";
         return new LogRequestException(
                 message,

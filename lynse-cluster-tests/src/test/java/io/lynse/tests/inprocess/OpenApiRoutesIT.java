@@ -2,13 +2,10 @@ package io.lynse.tests.inprocess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.web.context.WebApplicationContext;
-import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 
 import tools.jackson.databind.JsonNode;
 
@@ -18,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -80,69 +76,21 @@ class OpenApiRoutesIT {
                     .isTrue();
         }
 
-        Set<String> live = controllerRoutes(server);
-        live.addAll(servletRoutes(server));
+        Set<String> live = LiveRoutes.of(server);
         var documented = new TreeSet<String>();
         for (var path : document.required("paths").properties()) {
             for (var operation : path.getValue().properties()) {
                 String method = operation.getKey().toUpperCase(Locale.ROOT);
-                String route = route(method, path.getKey());
+                String route = LiveRoutes.route(method, path.getKey());
                 documented.add(route);
                 // A filter matches the shipper routes, so they can be probed but not listed.
                 if (operation.getValue().at("/tags/0").asString().equals("Log shippers")
-                        && serves(server, method, path.getKey())) {
+                        && LiveRoutes.serves(server, method, path.getKey())) {
                     live.add(route);
                 }
             }
         }
         live.removeIf(route -> route.contains(" /internal/"));
         assertThat(documented).containsExactlyInAnyOrderElementsOf(live);
-    }
-
-    private static Set<String> controllerRoutes(Server server) {
-        var routes = new TreeSet<String>();
-        for (var mapping :
-                server.context().getBeansOfType(RequestMappingInfoHandlerMapping.class).values()) {
-            for (var info : mapping.getHandlerMethods().keySet()) {
-                assertThat(info.getMethodsCondition().getMethods()).as("%s", info).isNotEmpty();
-                for (var method : info.getMethodsCondition().getMethods()) {
-                    info.getPatternValues().forEach(path -> routes.add(route(method.name(), path)));
-                }
-            }
-        }
-        return routes;
-    }
-
-    /** A servlet does not declare its methods, so each method is probed. */
-    private static Set<String> servletRoutes(Server server) throws IOException {
-        var context = ((WebApplicationContext) server.context()).getServletContext();
-        var routes = new TreeSet<String>();
-        for (var servlet : Objects.requireNonNull(context).getServletRegistrations().values()) {
-            for (String mapping : servlet.getMappings()) {
-                if (mapping.equals("/") || mapping.startsWith("/internal/")) continue;
-                List<String> paths =
-                        mapping.equals("/api/v1/fields/*")
-                                ? List.of("/api/v1/fields", "/api/v1/fields/{name}/values")
-                                : List.of(mapping);
-                assertThat(paths).noneMatch(path -> path.contains("*"));
-                for (String path : paths) {
-                    for (String method : List.of("GET", "POST", "PUT", "DELETE")) {
-                        if (serves(server, method, path)) routes.add(route(method, path));
-                    }
-                }
-            }
-        }
-        return routes;
-    }
-
-    /** The invalid count makes a live tail fail instead of streaming. */
-    private static boolean serves(Server server, String method, String path) throws IOException {
-        String target = path.replaceAll("\\{\\w+}", "x") + "?count=invalid";
-        ApiResponse response = server.api().send(method, target, Map.of(), new byte[0]);
-        return response.status() != 404;
-    }
-
-    private static String route(String method, String path) {
-        return method + " " + path.replaceAll("\\{\\w+}", "{}");
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Caller;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.slf4j.Logger;
@@ -39,7 +40,7 @@ final class AuditedOperation {
     }
 
     static void audit(String action, Map<String, Object> fields, String outcome) {
-        LoggingEventBuilder event = log.atInfo().addKeyValue("action", action);
+        LoggingEventBuilder event = Caller.attribute(log.atInfo().addKeyValue("action", action));
         for (var field : new TreeMap<>(fields).entrySet()) {
             event = event.addKeyValue(field.getKey(), field.getValue());
         }

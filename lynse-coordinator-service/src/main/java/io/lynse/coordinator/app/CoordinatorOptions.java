@@ -190,6 +190,7 @@ public final class CoordinatorOptions {
             throw new SettingsException(
                     "--metadata-wait-secs must be above 0: " + metadataWaitSecs);
         }
+        if (serve.hasApiKeysFile()) requireNodeKeys(cluster, serve);
         boolean hasCertificate = serve.tls().hasCertificate();
         String uri =
                 firstNonNull(
@@ -235,6 +236,16 @@ public final class CoordinatorOptions {
                             : millis(metadataWaitSecs));
         } catch (IllegalArgumentException invalid) {
             throw new SettingsException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /** Processes never send a key from the keys file, so the file cannot protect a cluster. */
+    private void requireNodeKeys(ClusterConfig cluster, ServeOptions serve) {
+        String apiKey = serve.apiKey() != null ? serve.apiKey() : cluster.apiKey();
+        if (apiKey == null || apiKey.isEmpty() || shardKeys(cluster).own() == null) {
+            throw new SettingsException(
+                    "--api-keys-file on a coordinator also needs --api-key and --shard-api-key,"
+                            + " with which the processes of a cluster authenticate each other");
         }
     }
 

@@ -14,12 +14,15 @@ import io.lynse.http.auth.ApiKeys;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -179,6 +182,19 @@ class CoordinatorOptionsTest {
                 .isEqualTo(new ApiKeys("old", List.of("new", "next")));
         assertThatThrownBy(() -> parse(PLAIN, Map.of(), "--accepted-shard-api-keys=new"))
                 .hasMessageContaining("--accepted-shard-api-keys needs --shard-api-key");
+    }
+
+    @Test
+    void aKeysFileNeedsBothClusterKeys(@TempDir Path keys) throws IOException {
+        String file =
+                "--api-keys-file="
+                        + Files.writeString(keys.resolve("keys"), "app read 0123456789abcdef");
+        assertThatThrownBy(() -> parse(PLAIN, Map.of(), file, "--api-key=a"))
+                .hasMessageContaining("also needs --api-key and --shard-api-key");
+        assertThatThrownBy(() -> parse(PLAIN, Map.of(), file, "--shard-api-key=s"))
+                .hasMessageContaining("also needs --api-key and --shard-api-key");
+        assertThat(parse(PLAIN, Map.of(), file, "--api-key=a", "--shard-api-key=s").shardKeys())
+                .isEqualTo(ApiKeys.of("s"));
     }
 
     @Test

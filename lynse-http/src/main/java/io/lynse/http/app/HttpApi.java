@@ -1,6 +1,8 @@
 package io.lynse.http.app;
 
 import io.lynse.http.auth.ApiKeyFilter;
+import io.lynse.http.auth.AuditLog;
+import io.lynse.http.auth.KeysFile;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
@@ -238,10 +240,10 @@ public class HttpApi {
 
     @Bean
     FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(HttpApiSettings settings) {
-        FilterRegistrationBean<ApiKeyFilter> registration =
-                registered(new ApiKeyFilter(settings.keys()), 3);
-        registration.setEnabled(settings.apiKey() != null);
-        return registration;
+        String path = settings.apiKeysFile();
+        KeysFile file = path == null ? null : new KeysFile(Path.of(path));
+        var audit = new AuditLog(settings.auditLog(), System::nanoTime);
+        return registered(new ApiKeyFilter(settings.keys(), file, audit), 3);
     }
 
     /** The budgets for all requests in this process, over both HTTP and gRPC. */

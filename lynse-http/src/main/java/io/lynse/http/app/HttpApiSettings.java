@@ -10,12 +10,15 @@ import org.springframework.util.unit.DataSize;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The limits of the HTTP API. A count of 0 disables that limit.
  *
  * @param apiKey the key that clients must send, or null for none
  * @param acceptedApiKeys additional keys that are accepted during key rotation
+ * @param apiKeysFile the file of keys with roles, or null. If it is set without {@code apiKey}, a
+ *     random key that no caller has protects gRPC and the internal routes
  * @param requestMemory the off-heap bytes that requests may hold at once (large bodies and their
  *     decoded data), above which new requests get a 429; null for a quarter of the machine's or
  *     container's memory
@@ -32,6 +35,7 @@ import java.util.List;
 public record HttpApiSettings(
         @Nullable String apiKey,
         @DefaultValue List<String> acceptedApiKeys,
+        @Nullable String apiKeysFile,
         @DefaultValue("256MB") DataSize jsonLimit,
         @DefaultValue("512MB") DataSize payloadLimit,
         @Nullable DataSize requestMemory,
@@ -51,6 +55,8 @@ public record HttpApiSettings(
         var keys = new ApiKeys(apiKey, acceptedApiKeys);
         apiKey = keys.own();
         acceptedApiKeys = keys.accepted();
+        if (apiKeysFile != null && apiKeysFile.isEmpty()) apiKeysFile = null;
+        if (apiKeysFile != null && apiKey == null) apiKey = UUID.randomUUID().toString();
         if (!requestTimeout.isPositive()) {
             throw new IllegalArgumentException(
                     "lynse.http.request-timeout must be above 0: " + requestTimeout);

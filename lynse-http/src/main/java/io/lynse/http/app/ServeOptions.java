@@ -1,5 +1,6 @@
 package io.lynse.http.app;
 
+import io.lynse.http.auth.KeysFile;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.objectstore.store.ObjectStoreSettings;
@@ -234,7 +235,7 @@ public final class ServeOptions {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "log requests that change databases and collections; on by default")
+            description = "log admin actions and denied requests; on by default")
     @Env("LYNSE_AUDIT_LOG")
     private boolean auditLog = true;
 
@@ -390,7 +391,17 @@ public final class ServeOptions {
         }
         streams.springProperties();
         store.validated();
+        checkKeysFile();
         tls();
+    }
+
+    private void checkKeysFile() {
+        if (apiKeysFile == null || !hasApiKeysFile()) return;
+        try {
+            KeysFile.validate(apiKeysFile);
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingsException("--api-keys-file: " + invalid.getMessage());
+        }
     }
 
     private LogFormat logFormat() {
@@ -458,7 +469,7 @@ public final class ServeOptions {
         var properties = new LinkedHashMap<>(springProperties());
         properties.putAll(serviceProperties);
         SpringApplication application = HttpApi.application(main, properties);
-        application.addListeners(new ReadyLog());
+        application.addListeners(new ReadyLog(), new KeyWarnings());
         return application;
     }
 

@@ -7,6 +7,7 @@ import io.lynse.http.error.LogErrors.LogError;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.FilterConfig;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -18,17 +19,15 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Set;
+import java.util.Optional;
 
 /**
- * Requires an API key, sent as a bearer token or as the HTTP Basic password. The Splunk HEC routes
- * also accept {@code Authorization: Splunk KEY}. Paths are compared before decoding, so no encoding
- * of a protected path can match a public one.
+ * Authenticates a request, applies the {@link AccessPolicy} and writes the {@link AuditLog}. The
+ * key is a bearer token or the HTTP Basic password. The Splunk HEC routes also accept {@code
+ * Authorization: Splunk KEY}.
  */
 public final class ApiKeyFilter implements Filter {
 
-    private static final Set<String> PUBLIC_PATHS =
-            Set.of("/", "/healthz", "/health", "/readyz", "/docs");
     private static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
     private static final String SPLUNK = "Splunk ";
@@ -42,42 +41,122 @@ public final class ApiKeyFilter implements Filter {
     private static final LogError INVALID_TOKEN =
             new LogError(401, "INVALID_TOKEN", "The Authorization header has no valid API key.");
 
-    private final ApiKeys keys;
+    private static final int ACTION_LENGTH_MAX = 200;
 
-    public ApiKeyFilter(ApiKeys keys) {
+    private final ApiKeys keys;
+    private final @Nullable KeysFile file;
+    private final AuditLog audit;
+
+    /**
+     * Creates the filter.
+     *
+     * @param keys the keys with full access; without any, every request is allowed
+     * @param file the keys with roles, or null
+     */
+    public ApiKeyFilter(ApiKeys keys, @Nullable KeysFile file, AuditLog audit) {
+        if (keys.own() == null && file != null) {
+            throw new IllegalArgumentException("a keys file requires a key for internal routes");
+        }
         this.keys = keys;
+        this.file = file;
+        this.audit = audit;
+    }
+
+    @Override
+    public void init(FilterConfig config) {
+        if (file != null) file.start();
+    }
+
+    @Override
+    public void destroy() {
+        if (file != null) file.close();
     }
 
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        var http = (HttpServletRequest) request;
-        String path = http.getRequestURI();
-        String authorization = http.getHeader("Authorization");
-        if (PUBLIC_PATHS.contains(path) || isAuthorized(path, authorization)) {
-            chain.doFilter(request, response);
-        } else if (LogErrors.appliesTo(http)) {
-            LogErrors.send(
-                    http,
-                    (HttpServletResponse) response,
-                    authorization == null ? AUTH_REQUIRED : INVALID_TOKEN);
-        } else {
-            HttpErrors.error(
-                    http,
-                    (HttpServletResponse) response,
-                    new LynseError.Unauthorized("Unauthorized"));
+        var in = (HttpServletRequest) request;
+        var out = (HttpServletResponse) response;
+        Optional<Access> entry = AccessPolicy.entry(in.getMethod(), in.getRequestURI());
+        Access required = entry.orElse(Access.ADMIN);
+        KeyGrant grant = authenticate(in.getRequestURI(), in.getHeader("Authorization"));
+        var caller = new Caller(grant, in.getRemoteAddr());
+        if (!grant.allows(required)) {
+            deny(in, out, caller, grant, required);
+            return;
+        }
+        int status = 500;
+        try {
+            serveAs(caller, in, out, chain);
+            status = out.getStatus();
+        } finally {
+            // A path without an entry is not a route, so a request for it is not an admin action.
+            boolean admin = caller.usedAdmin() || (entry.isPresent() && required == Access.ADMIN);
+            if (status == 401 || status == 403) {
+                audit.denied(caller, action(in), status);
+            } else if (admin && !caller.isAudited()) {
+                audit.completed(caller, action(in), status);
+            }
         }
     }
 
-    private boolean isAuthorized(String path, @Nullable String authorization) {
-        if (authorization == null) return false;
+    private static void serveAs(
+            Caller caller, ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        try {
+            ScopedValue.where(Caller.CURRENT, caller)
+                    .call(
+                            () -> {
+                                chain.doFilter(request, response);
+                                return true;
+                            });
+        } catch (IOException | ServletException | RuntimeException declared) {
+            throw declared;
+        } catch (Exception undeclared) {
+            throw new ServletException(undeclared);
+        }
+    }
+
+    private void deny(
+            HttpServletRequest in,
+            HttpServletResponse out,
+            Caller caller,
+            KeyGrant grant,
+            Access required)
+            throws IOException {
+        boolean validKey = grant.allows(Access.ANY);
+        audit.denied(caller, action(in), validKey ? 403 : 401);
+        if (validKey) {
+            HttpErrors.write(in, out, caller.forbidden(required, action(in)));
+        } else if (LogErrors.appliesTo(in)) {
+            LogErrors.send(in, out, grant.equals(KeyGrant.NO_KEY) ? AUTH_REQUIRED : INVALID_TOKEN);
+        } else {
+            HttpErrors.error(in, out, new LynseError.Unauthorized("Unauthorized"));
+        }
+    }
+
+    /** Omits the query string, which can contain data or a misplaced key. */
+    private static String action(HttpServletRequest request) {
+        String action = request.getMethod() + " " + request.getRequestURI();
+        return action.substring(0, Math.min(action.length(), ACTION_LENGTH_MAX));
+    }
+
+    private KeyGrant authenticate(String path, @Nullable String authorization) {
+        if (keys.own() == null) return KeyGrant.OPEN_SERVER;
+        if (authorization == null) return KeyGrant.NO_KEY;
+        String key = presentedKey(path, authorization);
+        if (key == null) return KeyGrant.WRONG_KEY;
+        if (keys.accepts(key)) return KeyGrant.PROCESS_KEY;
+        KeyGrant named = file == null ? null : file.find(key);
+        return named == null ? KeyGrant.WRONG_KEY : named;
+    }
+
+    private static @Nullable String presentedKey(String path, String authorization) {
         if (authorization.startsWith(SPLUNK) && path.startsWith(HEC_PATH)) {
-            return keys.accepts(authorization.substring(SPLUNK.length()));
+            return authorization.substring(SPLUNK.length());
         }
-        if (authorization.startsWith(BEARER)) {
-            return keys.accepts(authorization.substring(BEARER.length()));
-        }
-        if (!authorization.startsWith(BASIC)) return false;
+        if (authorization.startsWith(BEARER)) return authorization.substring(BEARER.length());
+        if (!authorization.startsWith(BASIC)) return null;
         try {
             String credentials =
                     new String(
@@ -85,9 +164,9 @@ public final class ApiKeyFilter implements Filter {
                                     .decode(authorization.substring(BASIC.length()).strip()),
                             StandardCharsets.UTF_8);
             int colon = credentials.indexOf(':');
-            return colon >= 0 && keys.accepts(credentials.substring(colon + 1));
+            return colon < 0 ? null : credentials.substring(colon + 1);
         } catch (IllegalArgumentException notBase64) {
-            return false;
+            return null;
         }
     }
 }

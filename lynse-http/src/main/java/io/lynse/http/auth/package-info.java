@@ -1,4 +1,4 @@
-/** API key authentication for the public port. */
+/** API keys, their roles, the access policy of the HTTP routes, and the audit log. */
 @NullMarked
 package io.lynse.http.auth;
 

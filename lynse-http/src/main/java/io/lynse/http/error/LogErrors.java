@@ -182,6 +182,7 @@ public final class LogErrors {
         if (!code.equals(code.toUpperCase(Locale.ROOT))) {
             code =
                     switch (rejection.status()) {
+                        case 403 -> "FORBIDDEN";
                         case 404 -> "NOT_FOUND";
                         case 421 -> "WRONG_NODE_ROLE";
                         case 429 -> "TOO_MANY_REQUESTS";

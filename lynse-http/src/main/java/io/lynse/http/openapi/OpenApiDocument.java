@@ -1,5 +1,7 @@
 package io.lynse.http.openapi;
 
+import io.lynse.http.auth.Access;
+import io.lynse.http.auth.AccessPolicy;
 import io.lynse.http.limit.Limits;
 import io.lynse.model.ProductVersion;
 
@@ -120,9 +122,15 @@ final class OpenApiDocument {
 
     private void addOperation(String method, String path, ObjectNode operation) {
         String id = method + path.replaceAll("[^A-Za-z0-9]+", "_");
+        Access access = AccessPolicy.required(method.toUpperCase(Locale.ROOT), path);
         document.withObjectProperty("paths")
                 .withObjectProperty(path)
-                .set(method, operation.deepCopy().put("operationId", id));
+                .set(
+                        method,
+                        operation
+                                .deepCopy()
+                                .put("operationId", id)
+                                .put("x-required-role", access.label()));
     }
 
     private ObjectNode operation(String tag, JsonNode route, String errorFormat) {

@@ -2,6 +2,8 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Access;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.CatalogOperations.IntegerRouting;
 import io.lynse.http.backend.MaintenanceOperations;
@@ -56,8 +58,15 @@ final class CollectionController {
                         RequestValues.elementType(body.textOrNull("dtypes")),
                         body.textOrNull("description"));
         boolean dropIfExists = body.flag("drop_if_exists", false);
-        CollectionInfo info = catalog.openCollection(name, spec, dropIfExists, deadline);
-        context.audit("required_collection", name);
+        CollectionInfo info;
+        if (Caller.isAdmin() || dropIfExists || !exists(name)) {
+            Caller.require(Access.ADMIN, "Creating or replacing a collection");
+            info = catalog.openCollection(name, spec, dropIfExists, deadline);
+            context.audit("required_collection", name);
+        } else {
+            // Unlike openCollection, this cannot create a collection that was just dropped.
+            info = catalog.describeCollection(name);
+        }
         Envelope envelope = Envelope.of(name);
         IntegerRouting routing = catalog.integerRouting(name, deadline);
         return routing.present() ? envelope.with("config", config(info, routing)) : envelope;
@@ -79,6 +88,10 @@ final class CollectionController {
         return Envelope.ofDatabase(database)
                 .with("collection_name", collection)
                 .with("exists", exists(database, collection));
+    }
+
+    private boolean exists(CollectionName name) {
+        return catalog.databaseExists(name.database()) && catalog.collectionExists(name);
     }
 
     /** Returns whether the collection exists. An invalid name returns false instead of an error. */

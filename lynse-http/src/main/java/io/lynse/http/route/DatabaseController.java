@@ -1,6 +1,8 @@
 package io.lynse.http.route;
 
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Access;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.Deadline;
@@ -31,8 +33,12 @@ final class DatabaseController {
     Envelope create(JsonObject body, Deadline deadline) {
         String name = body.database();
         boolean dropIfExists = body.flag("drop_if_exists", false);
-        catalog.createDatabase(name, dropIfExists, deadline);
-        context.audit("create_database", name, null);
+        // Clients also use this route to open an existing database, which any key may do.
+        if (Caller.isAdmin() || dropIfExists || !catalog.databaseExists(name)) {
+            Caller.require(Access.ADMIN, "Creating or replacing a database");
+            catalog.createDatabase(name, dropIfExists, deadline);
+            context.audit("create_database", name, null);
+        }
         return Envelope.ofDatabase(body.text("database_name")); // echo the untrimmed name
     }
 

@@ -2,6 +2,7 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.limit.Limits;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
@@ -32,10 +33,10 @@ public record RouteContext(
     /** Writes an audit log entry for a change, if auditing is enabled. */
     public void audit(String action, String database, @Nullable String collection) {
         if (!auditing) return;
-        log.atInfo()
-                .addKeyValue("action", action)
+        Caller.attribute(log.atInfo().addKeyValue("action", action))
                 .addKeyValue("database", database)
                 .addKeyValue("collection", collection)
+                .addKeyValue("outcome", "done")
                 .log("audit");
     }
 

@@ -1,5 +1,7 @@
 package io.lynse.http.row;
 
+import io.lynse.http.auth.Access;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
@@ -56,6 +58,8 @@ final class TombstoneController {
             Deadline deadline) {
         Condition where = RequestValues.condition(body.textOrNull("where"));
         if (where == null) return setTombstones(body, true, key, deadline);
+        // The number of matching rows reveals field values.
+        Caller.require(Access.READ, "Deleting by filter");
         CollectionName name = body.collection();
         Ids ids = body.idsOrNull("ids");
         long deleted = 0;

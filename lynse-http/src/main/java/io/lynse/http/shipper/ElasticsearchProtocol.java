@@ -149,7 +149,7 @@ final class ElasticsearchProtocol implements ShipperProtocol {
         int status = error.code().equals("BACKPRESSURE") ? 429 : error.status();
         String type =
                 switch (status) {
-                    case 401 -> "security_exception";
+                    case 401, 403 -> "security_exception";
                     case 429 -> "es_rejected_execution_exception";
                     case 503, 504 -> "unavailable_shards_exception";
                     default -> status < 500 ? "illegal_argument_exception" : "exception";

@@ -165,6 +165,7 @@ final class HecProtocol implements ShipperProtocol {
                             error.code().equals("AUTH_REQUIRED")
                                     ? status("Token is required", 2)
                                     : status("Invalid authorization", 3);
+                    case 403 -> status(error.message(), 4);
                     case 429, 503 -> status("Server is busy", 9);
                     default -> status(error.message(), error.status() < 500 ? 6 : 8);
                 };

@@ -100,6 +100,7 @@ final class OtlpProtocol implements ShipperProtocol {
         Code code =
                 switch (error.status()) {
                     case 401 -> Code.UNAUTHENTICATED;
+                    case 403 -> Code.PERMISSION_DENIED;
                     case 413, 429 -> Code.RESOURCE_EXHAUSTED;
                     case 503 -> Code.UNAVAILABLE;
                     case 408, 504 -> Code.DEADLINE_EXCEEDED;

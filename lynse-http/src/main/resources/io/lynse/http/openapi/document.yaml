@@ -6,7 +6,9 @@ document:
     version: "$VERSION"
     description: >-
       The vector, log and operator routes of this Lynse server. The batch and result limits are those of its
-      configuration. Every route accepts a body with Content-Encoding gzip.
+      configuration. Every route accepts a body with Content-Encoding gzip. The x-required-role of a route is the role
+      that its API key needs: read, write, admin, any (every valid key) or public (no key). Creating a database or a
+      collection also needs admin, and deleting by filter also needs read.
   components:
     securitySchemes:
       bearer: {type: http, scheme: bearer, description: The API key.}
@@ -16,6 +18,7 @@ errors:
   statuses:
     "400": The request is malformed, or a value is invalid or exceeds a limit.
     "401": The API key is missing or wrong.
+    "403": The API key lacks the role that the request requires.
     "404": The object that the request names does not exist.
     "409": The current state does not allow the request.
     "413": The request or its result is too large.

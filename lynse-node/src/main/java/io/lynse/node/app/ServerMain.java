@@ -138,6 +138,11 @@ public final class ServerMain implements Callable<Integer> {
                     "a cluster node needs its cluster port; remove --disable-internal-rpc and"
                             + " LYNSE_DISABLE_INTERNAL_RPC");
         }
+        if (serve.hasApiKeysFile() && ApiKeys.of(serve.apiKey()).own() == null) {
+            throw new SettingsException(
+                    "api_keys_file on a cluster node also needs api_key (or LYNSE_API_KEY), with"
+                            + " which the nodes authenticate each other");
+        }
         if (serve.port() == 0 || serve.port() == block.grpcPort()) {
             throw new SettingsException(
                     "listen needs a fixed port that differs from cluster.grpc_port ("

@@ -1,0 +1,70 @@
+package io.lynse.http.auth;
+
+import io.lynse.http.error.HttpRejection;
+
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** The sender of the HTTP request that the current thread serves. */
+public final class Caller {
+
+    static final ScopedValue<Caller> CURRENT = ScopedValue.newInstance();
+
+    private final KeyGrant grant;
+    private final String address;
+    private boolean usedAdmin;
+    private boolean audited;
+
+    Caller(KeyGrant grant, String address) {
+        this.grant = grant;
+        this.address = address;
+    }
+
+    /** Returns whether the caller's key has the role {@code admin}. */
+    public static boolean isAdmin() {
+        return CURRENT.get().grant.allows(Access.ADMIN);
+    }
+
+    /**
+     * Checks a role that the request needs because of its body.
+     *
+     * @param operation completes the sentence "... requires the role"
+     * @throws HttpRejection with status 403 if the caller's key lacks the role
+     */
+    public static void require(Access role, String operation) {
+        Caller caller = CURRENT.get();
+        if (!caller.grant.allows(role)) throw caller.forbidden(role, operation);
+        caller.usedAdmin |= role == Access.ADMIN;
+    }
+
+    /**
+     * Adds the key's name and the caller's address to a route's own audit event, which then
+     * replaces the general event of the request. Has no effect outside a request.
+     */
+    public static LoggingEventBuilder attribute(LoggingEventBuilder event) {
+        if (!CURRENT.isBound()) return event;
+        CURRENT.get().audited = true;
+        return CURRENT.get().describe(event);
+    }
+
+    LoggingEventBuilder describe(LoggingEventBuilder event) {
+        return event.addKeyValue("key", grant.name()).addKeyValue("address", address);
+    }
+
+    HttpRejection forbidden(Access missing, String operation) {
+        String reason =
+                missing == Access.NODE
+                        ? "%s is an internal route, which accepts no key from the keys file."
+                                .formatted(operation)
+                        : "%s requires the role '%s', which the API key '%s' does not have."
+                                .formatted(operation, missing.label(), grant.name());
+        return new HttpRejection(403, "forbidden", reason);
+    }
+
+    boolean usedAdmin() {
+        return usedAdmin;
+    }
+
+    boolean isAudited() {
+        return audited;
+    }
+}

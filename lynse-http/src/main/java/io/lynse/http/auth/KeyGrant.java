@@ -1,0 +1,30 @@
+package io.lynse.http.auth;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/** The name of a key and the access that the key grants. Does not contain the key. */
+record KeyGrant(String name, Set<Access> granted) {
+
+    // A name in the keys file cannot contain parentheses, so these names are unambiguous.
+    static final KeyGrant PROCESS_KEY = new KeyGrant("(api-key)", EnumSet.allOf(Access.class));
+    static final KeyGrant OPEN_SERVER = new KeyGrant("(none)", EnumSet.allOf(Access.class));
+    static final KeyGrant NO_KEY = new KeyGrant("(none)", Set.of(Access.PUBLIC));
+    static final KeyGrant WRONG_KEY = new KeyGrant("(invalid)", Set.of(Access.PUBLIC));
+
+    KeyGrant {
+        granted = Set.copyOf(granted);
+    }
+
+    /** Returns the grant of a key from the keys file. */
+    static KeyGrant ofRoles(String name, Set<Access> roles) {
+        var granted = EnumSet.of(Access.PUBLIC, Access.ANY);
+        granted.addAll(roles);
+        if (roles.contains(Access.ADMIN)) granted.addAll(Set.of(Access.READ, Access.WRITE));
+        return new KeyGrant(name, granted);
+    }
+
+    boolean allows(Access access) {
+        return granted.contains(access);
+    }
+}

@@ -1,0 +1,80 @@
+package io.lynse.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+class AuditLogTest {
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.class);
+    private final ListAppender<ILoggingEvent> events = new ListAppender<>();
+    private final AtomicLong nanos = new AtomicLong();
+    private final Caller caller =
+            new Caller(KeyGrant.ofRoles("ops", Set.of(Access.ADMIN)), "127.0.0.1");
+
+    @BeforeEach
+    void capture() {
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.INFO);
+        logger.setAdditive(false);
+    }
+
+    @AfterEach
+    void release() {
+        logger.detachAppender(events);
+        logger.setLevel(null);
+        logger.setAdditive(true);
+    }
+
+    @Test
+    void anEventNamesTheKeyTheAddressTheActionAndTheOutcome() {
+        new AuditLog(true, nanos::get).completed(caller, "POST /compact", 404);
+
+        assertThat(events.list.getFirst().getKeyValuePairs())
+                .extracting(pair -> pair.key + "=" + pair.value)
+                .containsExactly(
+                        "action=POST /compact",
+                        "key=ops",
+                        "address=127.0.0.1",
+                        "outcome=failed",
+                        "status=404");
+    }
+
+    @Test
+    void denialsAreLimitedPerStatusAndCounted() {
+        var audit = new AuditLog(true, nanos::get);
+        for (int i = 0; i < AuditLog.DENIALS_PER_MINUTE_MAX + 7; i++) {
+            audit.denied(caller, "POST /add", 401);
+        }
+        audit.denied(caller, "POST /add", 403);
+        assertThat(events.list).hasSize(AuditLog.DENIALS_PER_MINUTE_MAX + 1);
+
+        nanos.set(TimeUnit.MINUTES.toNanos(1));
+        audit.denied(caller, "POST /add", 401);
+        assertThat(events.list.getLast().getKeyValuePairs())
+                .extracting(pair -> pair.key + "=" + pair.value)
+                .contains("suppressed=7");
+    }
+
+    @Test
+    void aDisabledLogWritesNothing() {
+        var audit = new AuditLog(false, nanos::get);
+        audit.completed(caller, "POST /compact", 200);
+        audit.denied(caller, "POST /add", 403);
+
+        assertThat(events.list).isEmpty();
+    }
+}

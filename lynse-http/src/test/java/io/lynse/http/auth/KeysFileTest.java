@@ -1,0 +1,95 @@
+package io.lynse.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+
+class KeysFileTest {
+
+    private static final String KEY = "secret-0123456789";
+    private static final String OTHER = "secret-abcdefghij";
+    private static final String SHA_256_OF_ABC =
+            "BA7816BF8F01CFEA414140DE5DAE2223B00361A396177A9CB410FF61F20015AD";
+
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsPlainAndHashedKeys(String charset) throws IOException {
+        String text =
+                "\uFEFF# keys\r\n\r\napp\tread, write  %s # the shop\r\nops admin sha256:%s \r\n"
+                        .formatted(KEY, SHA_256_OF_ABC);
+        Path path = Files.writeString(directory.resolve("keys"), text, Charset.forName(charset));
+        try (var file = new KeysFile(path)) {
+            assertThat(file.find(KEY))
+                    .isEqualTo(KeyGrant.ofRoles("app", Set.of(Access.READ, Access.WRITE)));
+            assertThat(file.find("abc")).isEqualTo(KeyGrant.ofRoles("ops", Set.of(Access.ADMIN)));
+            assertThat(file.find("sha256:" + SHA_256_OF_ABC)).isNull();
+            assertThat(file.find("")).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    KEY                      | line 1: expected NAME ROLES KEY
+                    app KEY read             | line 1: expected NAME ROLES KEY
+                    KEY read app             | line 1: a key needs at least 16
+                    app reed KEY             | line 1 ('app'): unknown role
+                    app read secret          | line 1 ('app'): a key needs at least 16
+                    app read "KEY"           | line 1 ('app'): remove the quotes
+                    app read sha256:KEY      | line 1 ('app'): sha256: must be followed
+                    (none) read KEY          | line 1: a name has
+                    a read KEY;b write KEY   | line 2 ('b'): an earlier entry has the same key
+                    a read KEY;a write KEY2  | line 2 ('a'): an earlier entry has the same name
+                    ;# no entry              | has no keys
+                    """)
+    void anErrorNamesTheEntryButNotTheKey(String text, String message) {
+        assertThatThrownBy(() -> NamedKeys.parse(text.replace("KEY", KEY).replace(';', '\n')))
+                .hasMessageStartingWith(message)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void aBrokenEmptyOrMissingFileKeepsTheLastValidKeys() throws IOException {
+        Path path = Files.writeString(directory.resolve("keys"), "app read " + KEY);
+        try (var file = new KeysFile(path)) {
+            for (String text : new String[] {"new read " + OTHER + "\nbroken", ""}) {
+                Files.writeString(path, text);
+                pollTwice(file);
+                assertThat(file.find(KEY)).isNotNull();
+                assertThat(file.find(OTHER)).isNull();
+            }
+            Files.delete(path);
+            pollTwice(file);
+            assertThat(file.find(KEY)).isNotNull();
+
+            Files.createSymbolicLink(
+                    path, Files.writeString(directory.resolve("next"), "new read " + OTHER));
+            file.poll();
+            assertThat(file.find(OTHER)).as("the file may be incomplete").isNull();
+            file.poll();
+            assertThat(file.find(OTHER)).isNotNull();
+            assertThat(file.find(KEY)).isNull();
+        }
+    }
+
+    private static void pollTwice(KeysFile file) {
+        file.poll();
+        file.poll();
+    }
+}
