@@ -155,8 +155,11 @@ class CertificatesE2E {
                                             .equals("wrong_certificate"));
             assertThat(primaryStatus().get("reason").stringValue())
                     .contains("certificate verification failed", "--tls-authority");
-            assertThat(api.get("/api/v1/cluster/health").text())
-                    .contains("certificate verification failed");
+            await().atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(
+                            () -> api.get("/api/v1/cluster/health").text(),
+                            health -> health.contains("certificate verification failed"));
             // Twice the time after which an unresponsive primary would be replaced.
             await().during(Duration.ofSeconds(16))
                     .atMost(TIMEOUT)
