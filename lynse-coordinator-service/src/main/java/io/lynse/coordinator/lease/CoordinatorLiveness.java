@@ -132,7 +132,8 @@ final class CoordinatorLiveness {
      * it may be a dead process whose registration has not expired.
      */
     boolean isConcurrent(CoordinatorImage other) {
-        return tracked.get(other.process()) instanceof Tracked entry && entry.concurrent;
+        Tracked entry = tracked.get(other.process());
+        return entry != null && entry.concurrent;
     }
 
     /** Returns whether this coordinator is registered, which it must be to become the leader. */
