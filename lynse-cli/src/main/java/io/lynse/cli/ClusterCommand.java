@@ -313,8 +313,8 @@ final class ClusterCommand implements Runnable {
             name = "adopt",
             description =
                     "Copies the collections of a standalone node or of another cluster into the"
-                            + " cluster. If it is interrupted, run it again to resume. Does not copy"
-                            + " log streams, sparse vectors, named vector fields or blobs.")
+                        + " cluster. If it is interrupted, run it again to resume. Does not copy"
+                        + " log streams, sparse vectors, named vector fields or blobs.")
     int adopt(
             @Parameters(
                             paramLabel = "URI",

@@ -59,7 +59,7 @@ Indexes:
   routes:
     POST /build_index:
       summary: Set the metric and build the index
-      description: Only HNSW-IP, HNSW-L2 and HNSW-COS are approximate. Every other mode uses an exact scan.
+      description: The HNSW and DISKANN modes build a graph. IVF, SPANN and the quantized FLAT modes search compact codes. A FLAT mode without a suffix is exact.
       body: &index
         <<: *collection
         index_mode: {type: string, default: FLAT-IP, example: HNSW-L2}

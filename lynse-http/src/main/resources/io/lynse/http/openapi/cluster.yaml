@@ -117,7 +117,7 @@ Cluster:
     POST /cluster/remove-replica: {summary: Remove a replica, body: *member, params: ShardGroup}
     POST /cluster/mark-stale: {summary: Remove a replica from the in-sync set, body: *member, params: ShardGroup}
     POST /cluster/rebuild: {summary: Rebuild a replica, body: *member, params: ShardGroup}
-    POST /cluster/move: {summary: Move a member to another node, body: {group: GroupName, from: NodeUri, to: NodeUri}, params: ShardGroup}
+    POST /cluster/move: {summary: Record a member's new address, body: {group: GroupName, from: NodeUri, to: NodeUri}, params: ShardGroup}
     POST /cluster/force-promote:
       summary: Promote a member that may lack acknowledged writes
       body: {group: GroupName, to: NodeUri, accept_data_loss: *off}

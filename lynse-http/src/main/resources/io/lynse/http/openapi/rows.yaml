@@ -62,7 +62,7 @@ Search:
       offset: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 0, description: The number of best hits to skip. The limit applies to its sum with k.}
       allow_partial: {<<: *off, description: Skips unavailable shard groups. The header X-Lynse-Partial names them.}
     - &topK {<<: *anySearch, k: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 10}, return_fields: *off}
-    - &dense {<<: *topK, nprobe: {type: integer, minimum: 0, default: 10, description: The minimum number of HNSW candidates.}}
+    - &dense {<<: *topK, nprobe: {type: integer, minimum: 0, default: 10, description: The minimum number of graph candidates or of IVF and SPANN lists.}}
     - &vectorField {type: string, default: default}
     - &single {<<: *dense, approx: *off, eps: {type: number, default: 0.0001}, vector_field: *vectorField}
     - &text {type: string, maxLength: 65536, example: red shoes}
