@@ -8,6 +8,7 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
@@ -317,7 +318,10 @@ final class GroupMonitor {
                     .log("node joined");
             joinRejections.remove(uri);
         } catch (LynseException failure) {
-            joinRejections.put(uri, failure.error().message());
+            // A metadata outage says nothing about the node, and a later probe retries the binding.
+            if (failure.error() instanceof LynseError.Conflict conflict) {
+                joinRejections.put(uri, conflict.message());
+            }
         } finally {
             inbox.add(new QueuedEvent(new GroupMonitorCore.Event.ProposalCompleted()));
         }

@@ -35,6 +35,7 @@ import io.lynse.model.index.IndexParameters;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -387,6 +388,27 @@ class GroupFailuresIT extends TwoGroupTestBase {
         assertThatThrownBy(() -> add(Ids.range(0, 20), vectors(20)))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg1");
+    }
+
+    @Test
+    void aNodeThatCannotJoinDuringAMetadataOutageIsNotReportedAsACopy() {
+        try (var forming = new FakeCluster()) {
+            String uri = forming.authority.image().group(SG1).primary().uri();
+            forming.authority.setUnavailable(true);
+            forming.startMonitoring();
+
+            // This period spans several probes, and each probe attempts the binding.
+            await().during(Duration.ofSeconds(1))
+                    .until(
+                            () ->
+                                    forming.health
+                                            .node(uri)
+                                            .filter(node -> node.state() == NodeState.HEALTHY)
+                                            .isPresent());
+
+            forming.authority.setUnavailable(false);
+            forming.awaitPrimary(SG1);
+        }
     }
 
     @Test
