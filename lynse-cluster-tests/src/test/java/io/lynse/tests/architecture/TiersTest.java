@@ -68,7 +68,7 @@ class TiersTest {
                 .contains(name, expected);
     }
 
-    private static List<String> findProblems(String name, String source, Set<String> runByProfile) {
+    static List<String> findProblems(String name, String source, Set<String> runByProfile) {
         var problems = new ArrayList<String>();
         boolean runByFailsafe = name.endsWith("IT") || name.endsWith("E2E");
         if (!runByFailsafe && !name.endsWith("Test") && !runByProfile.contains(name)) {
@@ -88,7 +88,7 @@ class TiersTest {
         return problems;
     }
 
-    private static Set<String> classesOfProfilesInFullScript() throws IOException {
+    static Set<String> classesOfProfilesInFullScript() throws IOException {
         String script = Files.readString(Repository.root().resolve(".ci/full"));
         String pom = Files.readString(Repository.root().resolve("lynse-cluster-tests/pom.xml"));
         return PROFILE.matcher(pom.substring(pom.indexOf("<profiles>")))
@@ -98,7 +98,7 @@ class TiersTest {
                 .collect(toSet());
     }
 
-    private static List<Path> testSources() throws IOException {
+    static List<Path> testSources() throws IOException {
         var sources = new ArrayList<Path>();
         try (Stream<Path> modules = Files.list(Repository.root())) {
             for (Path directory :
