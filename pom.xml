@@ -39,6 +39,7 @@
     <module>lynse-cli</module>
     <module>lynse-bench</module>
     <module>lynse-cluster-tests</module>
+    <module>lynse-release</module>
   </modules>
 
   <properties>
@@ -415,6 +416,7 @@
         <maven.main.skip>true</maven.main.skip>
         <spring-boot.repackage.skip>true</spring-boot.repackage.skip>
         <maven.antrun.skip>true</maven.antrun.skip>
+        <cyclonedx.skip>true</cyclonedx.skip>
       </properties>
       <build>
         <plugins>

@@ -567,6 +567,38 @@ class LauncherIT {
     }
 
     @Test
+    void buildUsesTheWrapperOnlyIfMavenIsMissing() throws Exception {
+        String createJar = "; echo jar > '" + jar(SHARD) + "'";
+        script(home.resolve("mvnw"), "echo wrapper on $JAVA_HOME" + createJar);
+        Files.delete(jar(SHARD));
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("demo")).err)
+                .startsWith("wrapper on " + jdk + "\n");
+
+        script(path.resolve("mvn"), "echo installed" + createJar);
+        Files.delete(jar(SHARD));
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("demo")).err)
+                .startsWith("installed\n");
+    }
+
+    @Test
+    void releaseArchiveStartsTheJarsInLib() throws Exception {
+        Files.delete(home.resolve("pom.xml"));
+        Path lib = Files.createDirectories(home.resolve("lib"));
+        for (String module : List.of(CLI, NODE)) {
+            Files.move(jar(module), lib.resolve(module + "-app.jar"));
+        }
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("server")).out)
+                .containsSequence("-jar", lib.resolve(NODE + "-app.jar").toString());
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).err)
+                .contains(SHARD + "-app.jar is missing");
+
+        Files.writeString(home.resolve("cache"), "a file prevents even root from writing here");
+        RunResult prepare = run(home.resolve("bin/lynse"), Map.of(), List.of("prepare"));
+        assertThat(prepare.code).isEqualTo(1);
+        assertThat(prepare.err).contains("cannot write the AOT caches", home + "/cache");
+    }
+
+    @Test
     void serverStartsTheNodeJarWithTheVectorModule() throws Exception {
         RunResult result =
                 run(home.resolve("bin/lynse"), Map.of(), List.of("server", "--config", "a.yaml"));
