@@ -108,6 +108,15 @@
         <test>ContainersRun</test>
       </properties>
     </profile>
+    <!-- mvn -Pupgrade -Dlynse.previous-release="$(.ci/previous-release)" verify -->
+    <profile>
+      <id>upgrade</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <skipITs>true</skipITs>
+        <test>UpgradeRun</test>
+      </properties>
+    </profile>
     <!-- mvn -Pcosts verify -->
     <profile>
       <id>costs</id>

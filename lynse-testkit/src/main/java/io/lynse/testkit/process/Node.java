@@ -188,6 +188,16 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
+    /** Starts the node with the {@code bin/lynse} of another release, installed in a directory. */
+    public Node startFrom(Path installation) throws IOException {
+        if (isAlive()) throw new IllegalStateException(name + " is already running");
+        var command = new ArrayList<>(address.commandPrefix);
+        command.add(installation.resolve("bin/lynse").toString());
+        command.addAll(arguments);
+        process = LynseProcess.launch(name, directory, variables, command);
+        return this;
+    }
+
     public Node awaitReady() {
         running().awaitReady(api());
         return this;
