@@ -22,8 +22,9 @@ import java.util.Optional;
  * @param status the {@code data} of {@code /api/v1/cluster/status}
  * @param health the {@code data} of {@code /api/v1/cluster/health}, which older servers lack
  * @param standaloneVersion the version of a standalone node, or an empty string
+ * @param coordinator the {@code params} of {@code /coordinator_status}, in a cluster of shard nodes
  */
-record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String standaloneVersion) {
+record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String standaloneVersion, JsonNode coordinator) {
 
     static StatusSnapshot fetch(LynseClient client) {
         JsonNode missing = MissingNode.getInstance();
@@ -37,7 +38,8 @@ record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String st
         }
         JsonNode health = client.getIfPresent("/api/v1/cluster/health").path("data");
         JsonNode self = info.isObject() ? missing : client.getIfPresent("/health");
-        return new StatusSnapshot(info, status, health, self.at("/data/version").asString(""));
+        JsonNode coordinator = info.isObject() && !status.has("moves") ? client.getIfPresent("/coordinator_status").path("params") : missing;
+ return new StatusSnapshot(info, status, health, self.at("/data/version").asString(""), coordinator);
     }
 
     boolean isStandalone() {
@@ -103,7 +105,20 @@ record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String st
         return nodes;
     }
 
-    List<GroupCondition> groups() {
+    /** Returns the live coordinators, each with a {@code uri} and a {@code version}, which may be null. */
+ List<JsonNode> coordinators() {
+ if (!coordinator.isObject()) return List.of();
+ var all = new ArrayList<JsonNode>(List.of(coordinator(coordinator, "coordinator_uri")));
+ coordinator.path("other_coordinators").forEach(other -> all.add(coordinator(other, "uri")));
+ return all;
+ }
+
+ private static JsonNode coordinator(JsonNode entry, String uriKey) {
+ String version = entry.path("version").asString("");
+ return JsonNodeFactory.instance.objectNode().put("uri", entry.path(uriKey).asString("")).put("version", version.isEmpty() ? null : version);
+ }
+
+ List<GroupCondition> groups() {
         return info.path("shard_groups")
                 .valueStream()
                 .map(group -> GroupCondition.of(group, this::nodeName))
@@ -115,7 +130,8 @@ record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String st
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("status", level().label());
         json.putArray("problems").addAll(problems());
         json.putArray("nodes").addAll(nodes());
-        json.putArray("groups").addAll(groups().stream().map(GroupCondition::toJson).toList());
+        json.putArray("coordinators").addAll(coordinators());
+ json.putArray("groups").addAll(groups().stream().map(GroupCondition::toJson).toList());
         json.putArray("moves").addAll(status.path("moves").valueStream().toList());
         json.put("collection_count", isStandalone() ? null : info.path("collections").size());
         for (String key :

@@ -18,9 +18,17 @@ class StatusScreenTest {
     private final ObjectNode info = JsonNodeFactory.instance.objectNode();
     private final ObjectNode status = JsonNodeFactory.instance.objectNode();
     private final ObjectNode health = JsonNodeFactory.instance.objectNode();
-    private final StatusSnapshot snapshot = new StatusSnapshot(info, status, health, "");
+    private final StatusSnapshot snapshot = new StatusSnapshot(info, status, health, "", MISSING);
 
     @Test
+ void coordinatorsAreListedWithTheirVersions() {
+ ObjectNode coordinator = JsonNodeFactory.instance.objectNode().put("coordinator_uri", "http://x:1").put("version", "0.2.0");
+ coordinator.putArray("other_coordinators").addObject().put("uri", "http://y:1").put("version", "");
+
+ assertThat(StatusScreen.lines(new StatusSnapshot(info, status, health, "", coordinator), true)).contains("coordinators: http://x:1 0.2.0, http://y:1 unknown");
+ }
+
+ @Test
     void largeHealthyClusterFitsWithEveryNodeAndItsVersion() {
         addCluster(-1);
         health.put("status", "healthy");
@@ -87,7 +95,7 @@ class StatusScreenTest {
         addCluster(-1);
         info.withArray("degraded_reasons").add("one owner");
         info.withArray("degraded_codes").add("metadata_not_replicated");
-        var older = new StatusSnapshot(info, MISSING, MISSING, "");
+        var older = new StatusSnapshot(info, MISSING, MISSING, "", MISSING);
         assertThat(older.level()).isEqualTo(HealthLevel.HEALTHY);
         info.withArray("degraded_reasons").add("b is down");
         assertThat(StatusScreen.lines(older, false))

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.model.ProductVersion;
+import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
@@ -27,18 +29,20 @@ final class ClusterStatusController {
     private final ClusterHealth health;
     private final LeaseElector lease;
     private final OwnerSupervisor owners;
+ private final PeerVersions versions;
 
     ClusterStatusController(
             CoordinatorSettings settings,
             MetadataAuthority authority,
             ClusterHealth health,
             LeaseElector lease,
-            OwnerSupervisor owners) {
+            OwnerSupervisor owners, PeerVersions versions) {
         this.settings = settings;
         this.authority = authority;
         this.health = health;
         this.lease = lease;
         this.owners = owners;
+ this.versions = versions;
     }
 
     @GetMapping("/cluster_info")
@@ -61,12 +65,16 @@ final class ClusterStatusController {
         return problems;
     }
 
-    @GetMapping("/coordinator_status")
+    /** Returns the known versions of the other coordinators, by URI. */
+ Map<String, String> peerVersions() { return versions.of(lease.status().others()); }
+
+ @GetMapping("/coordinator_status")
     Map<String, Object> coordinatorStatus() {
         var params = new LinkedHashMap<String, @Nullable Object>();
         params.put("coordinator_id", settings.coordinatorId());
         params.put("coordinator_uri", settings.coordinatorUri());
-        params.putAll(LeaseStatusJson.of(lease.status()));
+        params.put("version", ProductVersion.number());
+ params.putAll(LeaseStatusJson.of(lease.status(), peerVersions()));
         params.put(
                 "metadata",
                 MetadataStatusJson.of(

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import java.util.Map;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -33,7 +34,8 @@ class CoordinatorHealth {
                 () -> {
                     var reported = new ArrayList<>(status.metadataProblems());
                     reported.addAll(ClusterUploads.problems(authority.image(), health));
-                    return observer.diagnose(reported, restores.progress().orElse(null));
+                    // An equal node's members already report the version of its coordinator.
+ return observer.diagnose(reported, restores.progress().orElse(null), monitor == null ? status.peerVersions() : Map.of());
                 });
     }
 }

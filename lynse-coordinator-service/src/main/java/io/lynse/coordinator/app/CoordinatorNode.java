@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.peer.PeerVersions;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.admin.AddressChangeService;
 import io.lynse.coordinator.admin.ForcePromotionService;
@@ -297,8 +298,7 @@ public class CoordinatorNode {
             MetadataAuthority authority,
             ClusterHealth health,
             LeaseElector lease,
-            OwnerSupervisor owners) {
-        return new ClusterStatusController(settings, authority, health, lease, owners);
+            OwnerSupervisor owners, PeerVersions versions) { return new ClusterStatusController(settings, authority, health, lease, owners, versions);
     }
 
     @Bean

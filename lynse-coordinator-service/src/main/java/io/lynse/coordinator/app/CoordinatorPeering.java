@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.lease.LeaderCommands;
@@ -57,7 +58,10 @@ class CoordinatorPeering {
     }
 
     @Bean
-    PeerController peerController(MonitorScheduler heartbeat, CoordinatorKeys keys) {
+ PeerVersions peerVersions(Tls tls) { return new PeerVersions(tls); }
+
+ @Bean
+ PeerController peerController(MonitorScheduler heartbeat, CoordinatorKeys keys) {
         return new PeerController(heartbeat, keys);
     }
 

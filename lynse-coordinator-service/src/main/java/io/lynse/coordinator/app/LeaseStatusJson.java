@@ -17,7 +17,7 @@ final class LeaseStatusJson {
 
     private LeaseStatusJson() {}
 
-    static Map<String, @Nullable Object> of(LeaseStatus status) {
+    static Map<String, @Nullable Object> of(LeaseStatus status, Map<String, String> versions) {
         var out = new LinkedHashMap<String, @Nullable Object>();
         out.put("role", status.role().toString());
         out.put("leads", status.isLeader());
@@ -32,7 +32,7 @@ final class LeaseStatusJson {
                                                 "id",
                                                 other.process().coordinator(),
                                                 "uri",
-                                                other.uri()))
+                                                other.uri(), "version", versions.getOrDefault(other.uri(), "")))
                         .toList());
         if (status.olderDuplicate() != null) {
             out.put(

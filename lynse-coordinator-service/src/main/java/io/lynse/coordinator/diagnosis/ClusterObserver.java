@@ -1,5 +1,8 @@
 package io.lynse.coordinator.diagnosis;
 
+import java.util.HashMap;
+import java.util.Map;
+import io.lynse.model.ProductVersion;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
@@ -62,8 +65,9 @@ public final class ClusterObserver {
      *
      * @param reported the problems of the metadata and of store settings
      * @param restoreProgress the progress of the running restore of the cluster, or null
+     * @param coordinatorVersions the version of each other coordinator, by URI
      */
-    public HealthReport diagnose(List<Problem> reported, @Nullable String restoreProgress) {
+    public HealthReport diagnose(List<Problem> reported, @Nullable String restoreProgress, Map<String, String> coordinatorVersions) {
         ClusterImage image = authority.image();
         var hosts = new ArrayList<SeenHost>();
         int wantedMembers = 1;
@@ -79,7 +83,7 @@ public final class ClusterObserver {
         var groups = new ArrayList<SeenGroup>();
         for (ShardGroupImage group : image.groups().values())
             groups.add(group(group, wantedMembers, topology));
-        return ClusterDiagnosis.of(
+        HealthReport report = ClusterDiagnosis.of(
                 new ClusterObservation(
                         name,
                         image.durability(),
@@ -91,6 +95,25 @@ public final class ClusterObserver {
                         reported,
                         health.imageUploads().orElse(null),
                         restoreProgress));
+        var problems = new ArrayList<>(report.problems());
+        MixedVersions.of(versions(groups, coordinatorVersions)).ifPresent(problems::add);
+        return new HealthReport(report.status(), problems);
+    }
+
+    private Map<String, String> versions(List<SeenGroup> groups, Map<String, String> coordinators) {
+        var versions = new HashMap<>(coordinators);
+        versions.put(name, ProductVersion.number());
+        for (SeenGroup group : groups) {
+            for (SeenMember member : group.members()) {
+                health.node(member.uri())
+                        .filter(NodeStatus::isHealthy)
+                        .map(NodeStatus::report)
+                        .map(NodeReport::release)
+                        .filter(version -> !version.isEmpty())
+                        .ifPresent(version -> versions.put(member.node(), version));
+            }
+        }
+        return versions;
     }
 
     private SeenGroup group(ShardGroupImage group, int wantedMembers, @Nullable Topology topology) {

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.model.ProductVersion;
+import io.lynse.coordinator.peer.PeerVersions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -152,7 +154,8 @@ class CoordinatorsIT {
                                     - status.at("/leader/updated_at").asDouble())
                     .isCloseTo(LEASE.toSeconds(), within(0.01));
         }
-        assertThat(standby.status().at("/other_coordinators/0/uri").asString())
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(standby.status().at("/other_coordinators/0/version").asString()).isEqualTo(ProductVersion.number()));
+ assertThat(standby.status().at("/other_coordinators/0/uri").asString())
                 .isEqualTo(leader.uri);
     }
 
@@ -651,7 +654,7 @@ class CoordinatorsIT {
                 CoordinatorSettings settings,
                 MetadataAuthority authority,
                 ClusterHealth health,
-                LeaseElector lease) {
+                LeaseElector lease, PeerVersions versions) {
             var noOwners =
                     new OwnerSupervisor(
                             authority::image,
@@ -662,7 +665,7 @@ class CoordinatorsIT {
                             },
                             Optional::empty,
                             Duration.ofDays(1));
-            return new ClusterStatusController(settings, authority, health, lease, noOwners);
+            return new ClusterStatusController(settings, authority, health, lease, noOwners, versions);
         }
 
         @Bean

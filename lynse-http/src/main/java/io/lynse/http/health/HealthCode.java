@@ -21,6 +21,8 @@ public enum HealthCode {
     REPLICA_MISSING,
     /** A restore from the object store is running. */
     RESTORE_RUNNING,
+    /** The processes of the cluster run different versions. */
+    MIXED_VERSIONS,
     /** The response comes from a shard node, which does not observe the rest of its cluster. */
     LOCAL_VIEW;
 

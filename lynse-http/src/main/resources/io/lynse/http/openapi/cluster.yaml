@@ -110,7 +110,8 @@ Cluster:
         role: string
         leads: boolean
         leader: object|null
-        other_coordinators: [{id: string, uri: string}]
+        version: string
+        other_coordinators: [{id: string, uri: string, version: string}]
         metadata: {<<: *problems, mode: string, owners: [any], quorum: integer, decides: boolean}
     POST /cluster/switchover: {summary: Make an in-sync replica the primary, body: {group: GroupName, to~: NodeUri}, params: ShardGroup}
     POST /cluster/add-replica: {summary: Add a replica, body: *member, params: ShardGroup}

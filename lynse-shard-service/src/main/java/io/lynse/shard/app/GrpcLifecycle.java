@@ -1,5 +1,6 @@
 package io.lynse.shard.app;
 
+import io.lynse.model.ProductVersion;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.model.cluster.GrpcPort;
@@ -115,7 +116,7 @@ final class GrpcLifecycle implements SmartLifecycle {
                             catchUp,
                             snapshotRate,
                             credentials,
-                            version(),
+                            ProductVersion.number(),
                             new InetSocketAddress(host, port));
             server = started;
             if (!settings.enabled()) return;
@@ -149,10 +150,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         }
     }
 
-    private static String version() {
-        String version = GrpcLifecycle.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
-    }
+    
 
     @Override
     public void stop() {

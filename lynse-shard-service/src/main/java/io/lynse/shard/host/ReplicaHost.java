@@ -1,5 +1,6 @@
 package io.lynse.shard.host;
 
+import io.lynse.model.ProductVersion;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.memory.RequestMemory;
@@ -41,8 +42,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaHost.class);
     private static final String VERSION =
-            Objects.requireNonNullElse(
-                    ReplicaHost.class.getPackage().getImplementationVersion(), "development");
+            ProductVersion.number();
 
     /** A member with a longer recovery finishes it in the background. */
     private static final Duration OPEN_WAIT = Duration.ofSeconds(30);
