@@ -1,5 +1,9 @@
 package io.lynse.storage;
 
+import io.lynse.storage.directory.DirectoryLayout;
+import io.lynse.storage.checkpoint.CatalogFile;
+import io.lynse.storage.log.LogFormatCheck;
+import java.io.IOException;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.DataDirectory;
@@ -42,8 +46,9 @@ record OpenedDirectory(
         DataDirectory directory = null;
         try {
             directory = DataDirectory.open(options.settings.directory());
-            var installer = SnapshotReceiver.installer(directory);
-            installer.finish();
+            refuseNewerData(directory, options.format());
+ var installer = SnapshotReceiver.installer(directory);
+ installer.finish();
             installer.clean(Instant.now());
             return openStore(directory, options);
         } catch (RuntimeException failure) {
@@ -55,7 +60,19 @@ record OpenedDirectory(
         }
     }
 
-    private static OpenedDirectory openStore(DataDirectory directory, OpenOptions options) {
+    /** Runs before recovery changes any file, so that the newer release can still open the data. */
+ private static void refuseNewerData(DataDirectory directory, DatasetFormat format) {
+ try {
+ CatalogFile.requireSupported(directory.resolve(DirectoryLayout.CATALOG));
+ LogFormatCheck.requireSupported(directory.resolve(DirectoryLayout.LOG), format::supports);
+ format.requireSupported(directory);
+ } catch (IOException | UncheckedIOException unreadable) {
+ // Recovery reads the same file, and decides between quarantine and failure.
+ log.atDebug().setCause(unreadable).log("could not check the format versions");
+ }
+ }
+
+ private static OpenedDirectory openStore(DataDirectory directory, OpenOptions options) {
         RebuildMarker rebuildMarker = RebuildMarker.read(directory);
         try {
             Store store = Store.open(directory, options);

@@ -57,19 +57,23 @@ public final class StreamFormat implements DatasetFormat {
     @Override
     public Dataset open(
             DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
-        Path path =
-                directory
-                        .resolve(DirectoryLayout.COLLECTIONS)
-                        .resolve(StoredCollection.RESERVED_ID.toString());
-        return StreamDataset.open(
-                new StreamDirectory(path),
+        return StreamDataset.open(streamDirectory(directory),
                 (StreamCatalog) catalog,
                 flushed.getOrDefault(StoredCollection.RESERVED_ID, Lsn.NONE),
                 resources);
     }
 
     @Override
-    public void restoreCommit(Path directory, long generation, Lsn committed) {
+ public void requireSupported(DataDirectory directory) throws IOException {
+ try (StreamDirectory files = streamDirectory(directory)) { files.readLastManifest(); }
+ }
+
+ private static StreamDirectory streamDirectory(DataDirectory directory) {
+ return new StreamDirectory(directory.resolve(DirectoryLayout.COLLECTIONS).resolve(StoredCollection.RESERVED_ID.toString()));
+ }
+
+ @Override
+ public void restoreCommit(Path directory, long generation, Lsn committed) {
         try (var files = new StreamDirectory(directory)) {
             files.rollBackTo(generation);
         } catch (IOException failure) {

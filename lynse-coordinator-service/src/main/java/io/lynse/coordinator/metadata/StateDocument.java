@@ -1,5 +1,6 @@
 package io.lynse.coordinator.metadata;
 
+import tools.jackson.databind.JsonNode;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
@@ -181,6 +182,11 @@ public final class StateDocument {
         NodeId node = member.nodeId();
         return node == null ? null : node.value();
     }
+
+/** Returns whether a newer release wrote the document. */
+ static boolean isNewer(JsonNode document) {
+ return document.path("format").asString("").equals(FORMAT) && (document.path("version").asInt(0) > VERSION_WITH_LEVEL || document.path("format_level").asInt(0) > FormatLevel.ATTACHMENTS);
+ }
 
     /**
      * Parses a document.

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.metadata;
 
+import tools.jackson.databind.JsonNode;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.error.LynseException;
@@ -111,14 +112,16 @@ public final class StateFile implements AutoCloseable {
     /**
      * Reads the file.
      *
-     * @throws ConfigException on an I/O error
+     * @throws ConfigException on an I/O error, or if a newer release wrote the file
      */
     public Content read() {
         if (!Files.exists(path)) return new Content.Missing();
         try {
-            return new Content.Image(
-                    StateDocument.image(
-                            new ConfigValue("", JSON.readTree(Files.readAllBytes(path)))));
+            JsonNode document = JSON.readTree(Files.readAllBytes(path));
+ if (StateDocument.isNewer(document)) {
+ throw new ConfigException("cluster state " + path + " has a format that this build does not support; run a newer version of Lynse");
+ }
+ return new Content.Image(StateDocument.image(new ConfigValue("", document)));
         } catch (IOException unreadable) {
             throw new ConfigException("cluster state " + path + " cannot be read: " + unreadable);
         } catch (JacksonException malformed) {

@@ -61,7 +61,19 @@ class StateFileIT {
     }
 
     @Test
-    void theFileIsSortedAndIndentedByTwo() throws IOException {
+ void aFileOfANewerReleaseIsRefusedInsteadOfReplaced() throws IOException {
+ write();
+ String newer = Files.readString(file).replace("\n  \"version\" : 1", "\n  \"version\" : 3");
+ Files.writeString(file, newer);
+
+ try (var state = StateFile.open(file)) {
+ assertThatThrownBy(state::read).isInstanceOf(ConfigException.class).hasMessageContainingAll(file.toString(), "newer version of Lynse");
+ }
+ assertThat(file).hasContent(newer);
+ }
+
+ @Test
+ void theFileIsSortedAndIndentedByTwo() throws IOException {
         write();
         String text = Files.readString(file);
         assertThat(text)

@@ -1,5 +1,8 @@
 package io.lynse.shard.app;
 
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import io.lynse.shard.metadata.SnapshotFormatCheck;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
@@ -115,13 +118,25 @@ public class ShardNode {
                             + " belongs to a 'lynse server' node; start it with 'lynse server', or"
                             + " specify another directory");
         }
-        if (settings.adoptCopy()) adoptCopy(settings.dataDir());
+        refuseNewerData(settings.dataDir());
+ if (settings.adoptCopy()) adoptCopy(settings.dataDir());
         return Engine.open(
                 settings.engine(),
                 resources.engines(),
                 LogSettings.DEFAULT,
                 resources.streams().format());
     }
+
+/** Checks the files that are opened after the engine, whose recovery changes the directory. */
+ private static void refuseNewerData(Path directory) {
+ if (!Files.isDirectory(directory)) return;
+ try {
+ NodeMembership.requireSupported(directory);
+ SnapshotFormatCheck.requireSupported(directory.resolve(METADATA));
+ } catch (IOException | UncheckedIOException unreadable) {
+ throw new ShardStartupException("cannot read the data directory " + directory + ": " + unreadable.getMessage(), unreadable);
+ }
+ }
 
     /**
      * Gives a copied data directory a new node id. The stored address is replaced by the first view

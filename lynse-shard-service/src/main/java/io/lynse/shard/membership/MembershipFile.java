@@ -1,5 +1,6 @@
 package io.lynse.shard.membership;
 
+import io.lynse.storage.directory.VersionedMagic;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.model.cluster.Epoch;
@@ -40,6 +41,8 @@ final class MembershipFile {
     MembershipFile(Path directory) {
         this.file = directory.resolve("membership");
     }
+
+    void requireSupported() { VersionedMagic.requireSupported(file, new String(MAGIC, StandardCharsets.US_ASCII)); }
 
     /**
      * Returns the stored state, or empty if the file does not exist.

@@ -158,7 +158,7 @@ class VectorsWithStreamsIT {
                         .build());
     }
 
-    private static void append(Engine engine) {
+    static void append(Engine engine) {
         byte[] events =
                 new EventBatchWriter().add(new LogEvent().reset("line").setTime(0)).toBytes();
         var batch =

@@ -52,7 +52,10 @@ public final class CombinedFormat implements DatasetFormat {
     }
 
     @Override
-    public DatasetCatalog emptyCatalog() {
+ public void requireSupported(DataDirectory directory) throws IOException { first.requireSupported(directory); second.requireSupported(directory); }
+
+ @Override
+ public DatasetCatalog emptyCatalog() {
         return new CombinedCatalog(first.emptyCatalog(), second.emptyCatalog());
     }
 

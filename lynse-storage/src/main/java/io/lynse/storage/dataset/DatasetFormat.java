@@ -38,6 +38,9 @@ public interface DatasetFormat {
         return false;
     }
 
+    /** Throws if a newer version of Lynse wrote the dataset's files. Changes no file. */
+    default void requireSupported(DataDirectory directory) throws IOException {}
+
     /** Returns the catalog of a new data directory. */
     DatasetCatalog emptyCatalog();
 

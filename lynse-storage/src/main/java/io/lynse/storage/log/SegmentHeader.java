@@ -44,7 +44,7 @@ record SegmentHeader(
             ByteBuffer.wrap("LYNSEWAL".getBytes(StandardCharsets.US_ASCII))
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .getLong();
-    private static final int FORMAT = 1;
+    static final int FORMAT = 1;
 
     ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -65,11 +65,7 @@ record SegmentHeader(
      * CRC does not match.
      */
     static @Nullable SegmentHeader decode(ByteBuffer in) {
-        if (in.getLong(0) != MAGIC
-                || in.getInt(8) != FORMAT
-                || in.getInt(BYTES - 4) != FrameHeader.crc(in, 0, BYTES - 4)) {
-            return null;
-        }
+        if (version(in) != FORMAT) return null;
         return new SegmentHeader(
                 in.getInt(12),
                 in.getLong(16),
@@ -80,7 +76,13 @@ record SegmentHeader(
                 in.getLong(56));
     }
 
-    String fileName() {
+    /** Returns the format version, or 0 if the magic number or the CRC does not match. */
+ static int version(ByteBuffer in) {
+ boolean valid = in.getLong(0) == MAGIC && in.getInt(BYTES - 4) == FrameHeader.crc(in, 0, BYTES - 4);
+ return valid ? in.getInt(8) : 0;
+ }
+
+ String fileName() {
         return SegmentFiles.name(sequence);
     }
 

@@ -1,0 +1,51 @@
+package io.lynse.shard.metadata;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.lynse.model.FormatLevel;
+import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.wire.v1.OwnerSnapshot;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Finds a Raft snapshot of a newer release before Ratis opens, and possibly repairs, its files. */
+public final class SnapshotFormatCheck {
+    /** Ratis stores a snapshot as {@code GROUP/sm/snapshot.TERM_INDEX}. */
+    private static final int SNAPSHOT_DEPTH = 3;
+
+    private SnapshotFormatCheck() {}
+
+    /**
+     * Checks the snapshots in an owner's directory, which need not exist.
+     *
+     * @throws StorageOpenException if a snapshot has a format level that this build lacks
+     */
+    public static void requireSupported(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) return;
+        try (Stream<Path> files = Files.walk(directory, SNAPSHOT_DEPTH)) {
+            for (Path file : files.filter(SnapshotFormatCheck::isSnapshot).toList()) {
+                int level = formatLevel(file);
+                if (level > FormatLevel.ATTACHMENTS) {
+                    throw new StorageOpenException(
+                            "the cluster metadata %s has format level %d, but this build supports level %d; run a newer version of Lynse"
+                                    .formatted(file, level, FormatLevel.ATTACHMENTS));
+                }
+            }
+        }
+    }
+
+    private static boolean isSnapshot(Path file) {
+        return String.valueOf(file.getFileName()).matches("snapshot\\.\\d+_\\d+");
+    }
+
+    private static int formatLevel(Path file) throws IOException {
+        try {
+            return OwnerSnapshot.parseFrom(Files.readAllBytes(file)).getImage().getFormatLevel();
+        } catch (InvalidProtocolBufferException corrupt) {
+            return FormatLevel.VECTORS; // Loading the snapshot reports the corruption.
+        }
+    }
+}
