@@ -1,16 +1,15 @@
 package io.lynse.storage;
 
-import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.checkpoint.CatalogFile;
-import io.lynse.storage.log.LogFormatCheck;
-import java.io.IOException;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
+import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogCorruptedException;
+import io.lynse.storage.log.LogFormatCheck;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.snapshot.SnapshotReceiver;
 
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 
@@ -47,8 +47,8 @@ record OpenedDirectory(
         try {
             directory = DataDirectory.open(options.settings.directory());
             refuseNewerData(directory, options.format());
- var installer = SnapshotReceiver.installer(directory);
- installer.finish();
+            var installer = SnapshotReceiver.installer(directory);
+            installer.finish();
             installer.clean(Instant.now());
             return openStore(directory, options);
         } catch (RuntimeException failure) {
@@ -61,18 +61,19 @@ record OpenedDirectory(
     }
 
     /** Runs before recovery changes any file, so that the newer release can still open the data. */
- private static void refuseNewerData(DataDirectory directory, DatasetFormat format) {
- try {
- CatalogFile.requireSupported(directory.resolve(DirectoryLayout.CATALOG));
- LogFormatCheck.requireSupported(directory.resolve(DirectoryLayout.LOG), format::supports);
- format.requireSupported(directory);
- } catch (IOException | UncheckedIOException unreadable) {
- // Recovery reads the same file, and decides between quarantine and failure.
- log.atDebug().setCause(unreadable).log("could not check the format versions");
- }
- }
+    private static void refuseNewerData(DataDirectory directory, DatasetFormat format) {
+        try {
+            CatalogFile.requireSupported(directory.resolve(DirectoryLayout.CATALOG));
+            LogFormatCheck.requireSupported(
+                    directory.resolve(DirectoryLayout.LOG), format::supports);
+            format.requireSupported(directory);
+        } catch (IOException | UncheckedIOException unreadable) {
+            // Recovery reads the same file, and decides between quarantine and failure.
+            log.atDebug().setCause(unreadable).log("could not check the format versions");
+        }
+    }
 
- private static OpenedDirectory openStore(DataDirectory directory, OpenOptions options) {
+    private static OpenedDirectory openStore(DataDirectory directory, OpenOptions options) {
         RebuildMarker rebuildMarker = RebuildMarker.read(directory);
         try {
             Store store = Store.open(directory, options);

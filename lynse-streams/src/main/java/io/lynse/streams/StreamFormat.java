@@ -57,23 +57,29 @@ public final class StreamFormat implements DatasetFormat {
     @Override
     public Dataset open(
             DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
-        return StreamDataset.open(streamDirectory(directory),
+        return StreamDataset.open(
+                streamDirectory(directory),
                 (StreamCatalog) catalog,
                 flushed.getOrDefault(StoredCollection.RESERVED_ID, Lsn.NONE),
                 resources);
     }
 
     @Override
- public void requireSupported(DataDirectory directory) throws IOException {
- try (StreamDirectory files = streamDirectory(directory)) { files.readLastManifest(); }
- }
+    public void requireSupported(DataDirectory directory) throws IOException {
+        try (StreamDirectory files = streamDirectory(directory)) {
+            files.readLastManifest();
+        }
+    }
 
- private static StreamDirectory streamDirectory(DataDirectory directory) {
- return new StreamDirectory(directory.resolve(DirectoryLayout.COLLECTIONS).resolve(StoredCollection.RESERVED_ID.toString()));
- }
+    private static StreamDirectory streamDirectory(DataDirectory directory) {
+        return new StreamDirectory(
+                directory
+                        .resolve(DirectoryLayout.COLLECTIONS)
+                        .resolve(StoredCollection.RESERVED_ID.toString()));
+    }
 
- @Override
- public void restoreCommit(Path directory, long generation, Lsn committed) {
+    @Override
+    public void restoreCommit(Path directory, long generation, Lsn committed) {
         try (var files = new StreamDirectory(directory)) {
             files.rollBackTo(generation);
         } catch (IOException failure) {

@@ -109,7 +109,7 @@ final class StatusScreen {
     private static List<String> totals(StatusSnapshot snapshot) {
         JsonNode status = snapshot.status();
         var lines = new ArrayList<>(coordinators(snapshot.coordinators()));
- lines.addAll(groups(snapshot.groups()));
+        lines.addAll(groups(snapshot.groups()));
         lines.addAll(
                 limit(status.path("moves").valueStream().map(NodeSummary::move).toList(), "moves"));
         lines.addAll(ObjectStoreSummary.compactLines(status));
@@ -123,11 +123,15 @@ final class StatusScreen {
     }
 
     private static List<String> coordinators(List<JsonNode> coordinators) {
- if (coordinators.isEmpty()) return List.of();
- return List.of("coordinators: " + coordinators.stream().map(each -> text(each, "uri") + " " + text(each, "version")).collect(Collectors.joining(", ")));
- }
+        if (coordinators.isEmpty()) return List.of();
+        return List.of(
+                "coordinators: "
+                        + coordinators.stream()
+                                .map(each -> text(each, "uri") + " " + text(each, "version"))
+                                .collect(Collectors.joining(", ")));
+    }
 
- private static List<String> groups(List<GroupCondition> groups) {
+    private static List<String> groups(List<GroupCondition> groups) {
         if (groups.isEmpty()) return List.of();
         var namesByFault = new LinkedHashMap<String, List<String>>();
         groups.stream()

@@ -24,7 +24,12 @@ import java.util.Optional;
  * @param standaloneVersion the version of a standalone node, or an empty string
  * @param coordinator the {@code params} of {@code /coordinator_status}, in a cluster of shard nodes
  */
-record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String standaloneVersion, JsonNode coordinator) {
+record StatusSnapshot(
+        JsonNode info,
+        JsonNode status,
+        JsonNode health,
+        String standaloneVersion,
+        JsonNode coordinator) {
 
     static StatusSnapshot fetch(LynseClient client) {
         JsonNode missing = MissingNode.getInstance();
@@ -38,8 +43,12 @@ record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String st
         }
         JsonNode health = client.getIfPresent("/api/v1/cluster/health").path("data");
         JsonNode self = info.isObject() ? missing : client.getIfPresent("/health");
-        JsonNode coordinator = info.isObject() && !status.has("moves") ? client.getIfPresent("/coordinator_status").path("params") : missing;
- return new StatusSnapshot(info, status, health, self.at("/data/version").asString(""), coordinator);
+        JsonNode coordinator =
+                info.isObject() && !status.has("moves")
+                        ? client.getIfPresent("/coordinator_status").path("params")
+                        : missing;
+        return new StatusSnapshot(
+                info, status, health, self.at("/data/version").asString(""), coordinator);
     }
 
     boolean isStandalone() {
@@ -105,20 +114,26 @@ record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String st
         return nodes;
     }
 
-    /** Returns the live coordinators, each with a {@code uri} and a {@code version}, which may be null. */
- List<JsonNode> coordinators() {
- if (!coordinator.isObject()) return List.of();
- var all = new ArrayList<JsonNode>(List.of(coordinator(coordinator, "coordinator_uri")));
- coordinator.path("other_coordinators").forEach(other -> all.add(coordinator(other, "uri")));
- return all;
- }
+    /**
+     * Returns the live coordinators, each with a {@code uri} and a {@code version}, which may be
+     * null.
+     */
+    List<JsonNode> coordinators() {
+        if (!coordinator.isObject()) return List.of();
+        var all = new ArrayList<JsonNode>(List.of(coordinator(coordinator, "coordinator_uri")));
+        coordinator.path("other_coordinators").forEach(other -> all.add(coordinator(other, "uri")));
+        return all;
+    }
 
- private static JsonNode coordinator(JsonNode entry, String uriKey) {
- String version = entry.path("version").asString("");
- return JsonNodeFactory.instance.objectNode().put("uri", entry.path(uriKey).asString("")).put("version", version.isEmpty() ? null : version);
- }
+    private static JsonNode coordinator(JsonNode entry, String uriKey) {
+        String version = entry.path("version").asString("");
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("uri", entry.path(uriKey).asString(""))
+                .put("version", version.isEmpty() ? null : version);
+    }
 
- List<GroupCondition> groups() {
+    List<GroupCondition> groups() {
         return info.path("shard_groups")
                 .valueStream()
                 .map(group -> GroupCondition.of(group, this::nodeName))
@@ -131,7 +146,7 @@ record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String st
         json.putArray("problems").addAll(problems());
         json.putArray("nodes").addAll(nodes());
         json.putArray("coordinators").addAll(coordinators());
- json.putArray("groups").addAll(groups().stream().map(GroupCondition::toJson).toList());
+        json.putArray("groups").addAll(groups().stream().map(GroupCondition::toJson).toList());
         json.putArray("moves").addAll(status.path("moves").valueStream().toList());
         json.put("collection_count", isStandalone() ? null : info.path("collections").size());
         for (String key :

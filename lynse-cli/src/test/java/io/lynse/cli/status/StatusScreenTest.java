@@ -21,14 +21,25 @@ class StatusScreenTest {
     private final StatusSnapshot snapshot = new StatusSnapshot(info, status, health, "", MISSING);
 
     @Test
- void coordinatorsAreListedWithTheirVersions() {
- ObjectNode coordinator = JsonNodeFactory.instance.objectNode().put("coordinator_uri", "http://x:1").put("version", "0.2.0");
- coordinator.putArray("other_coordinators").addObject().put("uri", "http://y:1").put("version", "");
+    void coordinatorsAreListedWithTheirVersions() {
+        ObjectNode coordinator =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("coordinator_uri", "http://x:1")
+                        .put("version", "0.2.0");
+        coordinator
+                .putArray("other_coordinators")
+                .addObject()
+                .put("uri", "http://y:1")
+                .put("version", "");
 
- assertThat(StatusScreen.lines(new StatusSnapshot(info, status, health, "", coordinator), true)).contains("coordinators: http://x:1 0.2.0, http://y:1 unknown");
- }
+        assertThat(
+                        StatusScreen.lines(
+                                new StatusSnapshot(info, status, health, "", coordinator), true))
+                .contains("coordinators: http://x:1 0.2.0, http://y:1 unknown");
+    }
 
- @Test
+    @Test
     void largeHealthyClusterFitsWithEveryNodeAndItsVersion() {
         addCluster(-1);
         health.put("status", "healthy");

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes, reads and searches each collection in threads of their own, and records every failure. */
+/**
+ * Writes, reads and searches each collection in threads of their own, and records every failure.
+ */
 final class ContinuousLoad implements AutoCloseable {
     /** Leaves processor time for the nodes that start. */
     private static final Duration PAUSE = Duration.ofMillis(40);

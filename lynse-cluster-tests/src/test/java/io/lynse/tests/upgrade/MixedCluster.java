@@ -1,5 +1,6 @@
 package io.lynse.tests.upgrade;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,22 +66,25 @@ final class MixedCluster implements AutoCloseable {
         return List.of(flat, graph);
     }
 
-    /** Restarts a process on a release, and waits until the cluster is healthy. */
-    void restart(String name, Release release) throws IOException {
-        Node node = node(name);
-        boolean isCoordinator = cluster.coordinators().contains(node);
-        if (isCoordinator) balancer.remove(node.api());
-        node.stop();
-        node.startFrom(release.installation()).awaitReady();
+    /**
+     * Restarts processes on a release, and waits until the cluster is healthy. The processes stop
+     * in turn and start together, which saves time.
+     */
+    void restart(Release release, String... names) throws IOException {
+        List<Node> nodes = Stream.of(names).map(this::node).toList();
+        List<Node> coordinators = nodes.stream().filter(cluster.coordinators()::contains).toList();
+        for (Node node : coordinators) balancer.remove(node.api());
+        for (Node node : nodes) node.stop();
+        for (Node node : nodes) node.startFrom(release.installation());
+        for (Node node : nodes) node.awaitReady();
         awaitHealthy();
-        if (isCoordinator) balancer.add(node.api());
+        for (Node node : coordinators) balancer.add(node.api());
     }
 
     /** Makes a member the primary. A member that has just started is rejected for a moment. */
     void switchOver(String group, String member) {
         Map<String, ?> body = Map.of("group", group, "to", node(member).uri());
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> api().call("/cluster/switchover", body));
+        await().atMost(TIMEOUT).untilAsserted(() -> api().call("/cluster/switchover", body));
         awaitHealthy();
     }
 

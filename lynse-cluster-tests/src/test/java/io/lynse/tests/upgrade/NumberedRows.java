@@ -86,7 +86,9 @@ final class NumberedRows {
                 IntStream.range(0, acknowledged).boxed().toList());
         int found = 0;
         for (int i = 0; i < 40; i++) found += finds(i * acknowledged / 40) ? 1 : 0;
-        assertThat(found).as("rows of 40 that a search of " + collection + " finds").isGreaterThan(37);
+        assertThat(found)
+                .as("rows of 40 that a search of " + collection + " finds")
+                .isGreaterThan(37);
     }
 
     int count() {

@@ -25,10 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs both procedures of {@code docs/operations/upgrade.md}. Run it with {@code .ci/full upgrade}. */
+/**
+ * Runs both procedures of {@code docs/operations/upgrade.md}. Run it with {@code .ci/full upgrade}.
+ */
 class UpgradeRun {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Map<String, ?> SPARSE = Map.of("indices", List.of(7), "values", List.of(1.5));
+    private static final Map<String, ?> SPARSE =
+            Map.of("indices", List.of(7), "values", List.of(1.5));
 
     @Test
     void anUpgradeWithPausedWritesKeepsEveryRow() throws IOException {
@@ -46,9 +49,10 @@ class UpgradeRun {
             // 3. Checkpoint the collections.
             for (NumberedRows rows : collections) rows.checkpoint();
             // 4. to 6. Upgrade the replicas, the primaries and the coordinator.
-            for (String name : List.of("b", "d", "a", "c", "coordinator")) {
-                cluster.restart(name, CURRENT);
-            }
+            cluster.restart(CURRENT, "b", "d");
+ cluster.restart(CURRENT, "a");
+ cluster.restart(CURRENT, "c");
+ cluster.restart(CURRENT, "coordinator");
             // 7. Run smoke tests.
             for (NumberedRows rows : collections) rows.verifyAll();
             assertThat(versions(cluster)).hasSize(5).doesNotContainValue(PREVIOUS_VERSION);
@@ -71,8 +75,7 @@ class UpgradeRun {
 
             try (var load = new ContinuousLoad(collections)) {
                 // Each release coordinates shard nodes of the other.
-                restart(cluster, load, "x", CURRENT);
-                restart(cluster, load, "b", CURRENT);
+                restart(cluster, load, CURRENT, "b", "x");
                 assertNewFeaturesAreRefused(cluster, flat);
                 assertMixedVersionsAreShown(cluster);
 
@@ -84,16 +87,16 @@ class UpgradeRun {
                 load.awaitProgress();
                 // The previous release installs these files as a snapshot, and then opens b's own.
                 cluster.rebuild("sg0", "a");
-                restart(cluster, load, "b", PREVIOUS);
+                restart(cluster, load, PREVIOUS, "b", "x");
                 cluster.switchOver("sg0", "b");
                 load.awaitProgress();
-                restart(cluster, load, "x", PREVIOUS);
+                
 
-                // The documented order: replicas, primaries, coordinators.
-                restart(cluster, load, "a", CURRENT);
-                restart(cluster, load, "d", CURRENT);
+                // Replicas come before primaries. At most one metadata owner is down.
+                restart(cluster, load, CURRENT, "a", "d");
                 cluster.rebuild("sg1", "d"); // The previous release is the snapshot source.
-                for (String name : List.of("b", "c", "x", "y")) restart(cluster, load, name, CURRENT);
+                restart(cluster, load, CURRENT, "b", "x");
+ restart(cluster, load, CURRENT, "c", "y");
 
                 assertNewFeaturesWork(cluster.api(), flat);
                 load.awaitProgress();
@@ -111,10 +114,10 @@ class UpgradeRun {
     }
 
     private static void restart(
-            MixedCluster cluster, ContinuousLoad load, String name, MixedCluster.Release release)
+            MixedCluster cluster, ContinuousLoad load, MixedCluster.Release release, String... names)
             throws IOException {
-        System.out.printf("restarting %s on the %s release%n", name, release);
-        cluster.restart(name, release);
+        System.out.printf("restarting %s on the %s release%n", List.of(names), release);
+ cluster.restart(release, names);
         load.awaitProgress();
     }
 
@@ -138,14 +141,17 @@ class UpgradeRun {
             assertThat(versions).containsEntry(cluster.node(name).uri(), PREVIOUS_VERSION);
         }
         for (String name : List.of("b", "x")) {
-            assertThat(versions.get(cluster.node(name).uri())).isNotEmpty().isNotEqualTo(PREVIOUS_VERSION);
+            assertThat(versions.get(cluster.node(name).uri()))
+                    .isNotEmpty()
+                    .isNotEqualTo(PREVIOUS_VERSION);
         }
         assertThat(problemCodes(cluster.api())).contains("mixed_versions");
     }
 
     private static void assertNewFeaturesWork(Api api, NumberedRows rows) throws IOException {
         ingest(api).orFail("ingest");
-        JsonNode events = api.post("/api/v1/query", Map.of("q", "level=error")).orFail("query").json();
+        JsonNode events =
+                api.post("/api/v1/query", Map.of("q", "level=error")).orFail("query").json();
         assertThat(events.toString()).contains("after the upgrade");
 
         addSparseVector(api, rows).orFail("/add_sparse_vectors");
@@ -153,7 +159,8 @@ class UpgradeRun {
         assertThat(hits.at("/items/ids").valueStream().map(JsonNode::asInt)).containsExactly(3);
 
         // A metadata command of the new format also needs every owner and coordinator.
-        Map<String, ?> field = rows.request(Map.of("field_name", "image", "dim", 3, "metric", "l2"));
+        Map<String, ?> field =
+                rows.request(Map.of("field_name", "image", "dim", 3, "metric", "l2"));
         await().atMost(TIMEOUT).untilAsserted(() -> api.call("/create_vector_field", field));
     }
 
@@ -174,7 +181,8 @@ class UpgradeRun {
     /** Returns the version of each shard node and coordinator that {@code lynse status} prints. */
     private static Map<String, String> versions(MixedCluster cluster) throws IOException {
         Files.deleteIfExists(cluster.directory().resolve("status.log"));
-        List<String> arguments = List.of("status", "--output", "json", "--url", cluster.api().base());
+        List<String> arguments =
+                List.of("status", "--output", "json", "--url", cluster.api().base());
         try (var command = LynseProcess.start("status", cluster.directory(), Map.of(), arguments)) {
             assertThat(command.awaitExit()).as(command.output()).isZero();
             JsonNode status = Api.JSON.readTree(command.output());

@@ -1,14 +1,14 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.model.ProductVersion;
-import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerSupervisor;
+import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.model.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -29,20 +29,21 @@ final class ClusterStatusController {
     private final ClusterHealth health;
     private final LeaseElector lease;
     private final OwnerSupervisor owners;
- private final PeerVersions versions;
+    private final PeerVersions versions;
 
     ClusterStatusController(
             CoordinatorSettings settings,
             MetadataAuthority authority,
             ClusterHealth health,
             LeaseElector lease,
-            OwnerSupervisor owners, PeerVersions versions) {
+            OwnerSupervisor owners,
+            PeerVersions versions) {
         this.settings = settings;
         this.authority = authority;
         this.health = health;
         this.lease = lease;
         this.owners = owners;
- this.versions = versions;
+        this.versions = versions;
     }
 
     @GetMapping("/cluster_info")
@@ -66,15 +67,17 @@ final class ClusterStatusController {
     }
 
     /** Returns the known versions of the other coordinators, by URI. */
- Map<String, String> peerVersions() { return versions.of(lease.status().others()); }
+    Map<String, String> peerVersions() {
+        return versions.of(lease.status().others());
+    }
 
- @GetMapping("/coordinator_status")
+    @GetMapping("/coordinator_status")
     Map<String, Object> coordinatorStatus() {
         var params = new LinkedHashMap<String, @Nullable Object>();
         params.put("coordinator_id", settings.coordinatorId());
         params.put("coordinator_uri", settings.coordinatorUri());
         params.put("version", ProductVersion.number());
- params.putAll(LeaseStatusJson.of(lease.status(), peerVersions()));
+        params.putAll(LeaseStatusJson.of(lease.status(), peerVersions()));
         params.put(
                 "metadata",
                 MetadataStatusJson.of(

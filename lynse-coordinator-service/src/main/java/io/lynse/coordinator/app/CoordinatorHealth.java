@@ -1,6 +1,5 @@
 package io.lynse.coordinator.app;
 
-import java.util.Map;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -14,6 +13,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 import java.util.ArrayList;
+import java.util.Map;
 
 /** Adds the health route to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
@@ -35,7 +35,10 @@ class CoordinatorHealth {
                     var reported = new ArrayList<>(status.metadataProblems());
                     reported.addAll(ClusterUploads.problems(authority.image(), health));
                     // An equal node's members already report the version of its coordinator.
- return observer.diagnose(reported, restores.progress().orElse(null), monitor == null ? status.peerVersions() : Map.of());
+                    return observer.diagnose(
+                            reported,
+                            restores.progress().orElse(null),
+                            monitor == null ? status.peerVersions() : Map.of());
                 });
     }
 }

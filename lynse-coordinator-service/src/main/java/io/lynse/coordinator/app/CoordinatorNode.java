@@ -1,6 +1,5 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.peer.PeerVersions;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.admin.AddressChangeService;
 import io.lynse.coordinator.admin.ForcePromotionService;
@@ -31,6 +30,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerDiscovery;
 import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.restore.StoredFormation;
 import io.lynse.coordinator.routing.GroupCalls;
@@ -298,7 +298,9 @@ public class CoordinatorNode {
             MetadataAuthority authority,
             ClusterHealth health,
             LeaseElector lease,
-            OwnerSupervisor owners, PeerVersions versions) { return new ClusterStatusController(settings, authority, health, lease, owners, versions);
+            OwnerSupervisor owners,
+            PeerVersions versions) {
+        return new ClusterStatusController(settings, authority, health, lease, owners, versions);
     }
 
     @Bean

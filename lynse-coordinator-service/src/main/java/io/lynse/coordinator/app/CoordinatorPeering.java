@@ -1,6 +1,5 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.lease.LeaderCommands;
@@ -10,6 +9,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.tls.Tls;
@@ -58,10 +58,12 @@ class CoordinatorPeering {
     }
 
     @Bean
- PeerVersions peerVersions(Tls tls) { return new PeerVersions(tls); }
+    PeerVersions peerVersions(Tls tls) {
+        return new PeerVersions(tls);
+    }
 
- @Bean
- PeerController peerController(MonitorScheduler heartbeat, CoordinatorKeys keys) {
+    @Bean
+    PeerController peerController(MonitorScheduler heartbeat, CoordinatorKeys keys) {
         return new PeerController(heartbeat, keys);
     }
 

@@ -32,7 +32,9 @@ final class LeaseStatusJson {
                                                 "id",
                                                 other.process().coordinator(),
                                                 "uri",
-                                                other.uri(), "version", versions.getOrDefault(other.uri(), "")))
+                                                other.uri(),
+                                                "version",
+                                                versions.getOrDefault(other.uri(), "")))
                         .toList());
         if (status.olderDuplicate() != null) {
             out.put(

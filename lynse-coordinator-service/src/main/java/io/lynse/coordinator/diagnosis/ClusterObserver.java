@@ -1,8 +1,5 @@
 package io.lynse.coordinator.diagnosis;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.lynse.model.ProductVersion;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
@@ -26,12 +23,15 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.RaftRole;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Collects a coordinator's latest observations for {@link ClusterDiagnosis}. Contacts no peer. */
 public final class ClusterObserver {
@@ -67,7 +67,10 @@ public final class ClusterObserver {
      * @param restoreProgress the progress of the running restore of the cluster, or null
      * @param coordinatorVersions the version of each other coordinator, by URI
      */
-    public HealthReport diagnose(List<Problem> reported, @Nullable String restoreProgress, Map<String, String> coordinatorVersions) {
+    public HealthReport diagnose(
+            List<Problem> reported,
+            @Nullable String restoreProgress,
+            Map<String, String> coordinatorVersions) {
         ClusterImage image = authority.image();
         var hosts = new ArrayList<SeenHost>();
         int wantedMembers = 1;
@@ -83,18 +86,19 @@ public final class ClusterObserver {
         var groups = new ArrayList<SeenGroup>();
         for (ShardGroupImage group : image.groups().values())
             groups.add(group(group, wantedMembers, topology));
-        HealthReport report = ClusterDiagnosis.of(
-                new ClusterObservation(
-                        name,
-                        image.durability(),
-                        hosts,
-                        groups,
-                        authority.quorumHealth().owners().stream()
-                                .map(owner -> owner(owner, topology))
-                                .toList(),
-                        reported,
-                        health.imageUploads().orElse(null),
-                        restoreProgress));
+        HealthReport report =
+                ClusterDiagnosis.of(
+                        new ClusterObservation(
+                                name,
+                                image.durability(),
+                                hosts,
+                                groups,
+                                authority.quorumHealth().owners().stream()
+                                        .map(owner -> owner(owner, topology))
+                                        .toList(),
+                                reported,
+                                health.imageUploads().orElse(null),
+                                restoreProgress));
         var problems = new ArrayList<>(report.problems());
         MixedVersions.of(versions(groups, coordinatorVersions)).ifPresent(problems::add);
         return new HealthReport(report.status(), problems);

@@ -1,6 +1,5 @@
 package io.lynse.coordinator.metadata;
 
-import tools.jackson.databind.JsonNode;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
@@ -23,6 +22,8 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 
 import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -183,10 +184,12 @@ public final class StateDocument {
         return node == null ? null : node.value();
     }
 
-/** Returns whether a newer release wrote the document. */
- static boolean isNewer(JsonNode document) {
- return document.path("format").asString("").equals(FORMAT) && (document.path("version").asInt(0) > VERSION_WITH_LEVEL || document.path("format_level").asInt(0) > FormatLevel.ATTACHMENTS);
- }
+    /** Returns whether a newer release wrote the document. */
+    static boolean isNewer(JsonNode document) {
+        return document.path("format").asString("").equals(FORMAT)
+                && (document.path("version").asInt(0) > VERSION_WITH_LEVEL
+                        || document.path("format_level").asInt(0) > FormatLevel.ATTACHMENTS);
+    }
 
     /**
      * Parses a document.

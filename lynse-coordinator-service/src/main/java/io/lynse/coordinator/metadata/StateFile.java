@@ -1,6 +1,5 @@
 package io.lynse.coordinator.metadata;
 
-import tools.jackson.databind.JsonNode;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.error.LynseException;
@@ -11,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -118,10 +118,14 @@ public final class StateFile implements AutoCloseable {
         if (!Files.exists(path)) return new Content.Missing();
         try {
             JsonNode document = JSON.readTree(Files.readAllBytes(path));
- if (StateDocument.isNewer(document)) {
- throw new ConfigException("cluster state " + path + " has a format that this build does not support; run a newer version of Lynse");
- }
- return new Content.Image(StateDocument.image(new ConfigValue("", document)));
+            if (StateDocument.isNewer(document)) {
+                throw new ConfigException(
+                        "cluster state "
+                                + path
+                                + " has a format that this build does not support; run a newer"
+                                + " version of Lynse");
+            }
+            return new Content.Image(StateDocument.image(new ConfigValue("", document)));
         } catch (IOException unreadable) {
             throw new ConfigException("cluster state " + path + " cannot be read: " + unreadable);
         } catch (JacksonException malformed) {

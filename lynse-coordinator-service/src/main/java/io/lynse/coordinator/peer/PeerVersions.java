@@ -50,7 +50,9 @@ public final class PeerVersions implements AutoCloseable {
     public Map<String, String> of(List<CoordinatorImage> coordinators) {
         var versions = new TreeMap<String, String>();
         results(coordinators)
-                .forEach((uri, result) -> result.join().ifPresent(found -> versions.put(uri, found)));
+                .forEach(
+                        (uri, result) ->
+                                result.join().ifPresent(found -> versions.put(uri, found)));
         return versions;
     }
 
@@ -92,7 +94,10 @@ public final class PeerVersions implements AutoCloseable {
     private static Optional<String> version(HttpResponse<byte[]> response) {
         if (response.statusCode() != 200) return Optional.empty();
         return Optional.of(
-                JsonMapper.shared().readTree(response.body()).at("/data/version").asString(FIRST_RELEASE));
+                JsonMapper.shared()
+                        .readTree(response.body())
+                        .at("/data/version")
+                        .asString(FIRST_RELEASE));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.model.ProductVersion;
-import io.lynse.coordinator.peer.PeerVersions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -32,6 +30,7 @@ import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
@@ -52,6 +51,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
+import io.lynse.model.ProductVersion;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -154,8 +154,15 @@ class CoordinatorsIT {
                                     - status.at("/leader/updated_at").asDouble())
                     .isCloseTo(LEASE.toSeconds(), within(0.01));
         }
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(standby.status().at("/other_coordinators/0/version").asString()).isEqualTo(ProductVersion.number()));
- assertThat(standby.status().at("/other_coordinators/0/uri").asString())
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                standby.status()
+                                                        .at("/other_coordinators/0/version")
+                                                        .asString())
+                                        .isEqualTo(ProductVersion.number()));
+        assertThat(standby.status().at("/other_coordinators/0/uri").asString())
                 .isEqualTo(leader.uri);
     }
 
@@ -654,7 +661,8 @@ class CoordinatorsIT {
                 CoordinatorSettings settings,
                 MetadataAuthority authority,
                 ClusterHealth health,
-                LeaseElector lease, PeerVersions versions) {
+                LeaseElector lease,
+                PeerVersions versions) {
             var noOwners =
                     new OwnerSupervisor(
                             authority::image,
@@ -665,7 +673,8 @@ class CoordinatorsIT {
                             },
                             Optional::empty,
                             Duration.ofDays(1));
-            return new ClusterStatusController(settings, authority, health, lease, noOwners, versions);
+            return new ClusterStatusController(
+                    settings, authority, health, lease, noOwners, versions);
         }
 
         @Bean

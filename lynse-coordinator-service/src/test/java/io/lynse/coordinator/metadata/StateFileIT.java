@@ -61,19 +61,21 @@ class StateFileIT {
     }
 
     @Test
- void aFileOfANewerReleaseIsRefusedInsteadOfReplaced() throws IOException {
- write();
- String newer = Files.readString(file).replace("\n  \"version\" : 1", "\n  \"version\" : 3");
- Files.writeString(file, newer);
+    void aFileOfANewerReleaseIsRefusedInsteadOfReplaced() throws IOException {
+        write();
+        String newer = Files.readString(file).replace("\n  \"version\" : 1", "\n  \"version\" : 3");
+        Files.writeString(file, newer);
 
- try (var state = StateFile.open(file)) {
- assertThatThrownBy(state::read).isInstanceOf(ConfigException.class).hasMessageContainingAll(file.toString(), "newer version of Lynse");
- }
- assertThat(file).hasContent(newer);
- }
+        try (var state = StateFile.open(file)) {
+            assertThatThrownBy(state::read)
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContainingAll(file.toString(), "newer version of Lynse");
+        }
+        assertThat(file).hasContent(newer);
+    }
 
- @Test
- void theFileIsSortedAndIndentedByTwo() throws IOException {
+    @Test
+    void theFileIsSortedAndIndentedByTwo() throws IOException {
         write();
         String text = Files.readString(file);
         assertThat(text)

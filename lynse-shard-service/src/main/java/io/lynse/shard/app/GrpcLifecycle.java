@@ -1,8 +1,8 @@
 package io.lynse.shard.app;
 
-import io.lynse.model.ProductVersion;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.RequestBudgets;
+import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.GrpcServer;
@@ -149,8 +149,6 @@ final class GrpcLifecycle implements SmartLifecycle {
                                     "grpc port", Map.of("lynse.grpc.local-port", port)));
         }
     }
-
-    
 
     @Override
     public void stop() {

@@ -1,8 +1,5 @@
 package io.lynse.shard.app;
 
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import io.lynse.shard.metadata.SnapshotFormatCheck;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
@@ -31,6 +28,7 @@ import io.lynse.shard.host.HostDirectory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.metadata.OwnerSettings;
+import io.lynse.shard.metadata.SnapshotFormatCheck;
 import io.lynse.shard.metrics.DiskMetrics;
 import io.lynse.shard.metrics.IndexMetrics;
 import io.lynse.shard.metrics.MemberMetrics;
@@ -65,6 +63,8 @@ import org.springframework.context.annotation.Import;
 import org.springframework.util.function.SingletonSupplier;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +119,7 @@ public class ShardNode {
                             + " specify another directory");
         }
         refuseNewerData(settings.dataDir());
- if (settings.adoptCopy()) adoptCopy(settings.dataDir());
+        if (settings.adoptCopy()) adoptCopy(settings.dataDir());
         return Engine.open(
                 settings.engine(),
                 resources.engines(),
@@ -127,16 +127,18 @@ public class ShardNode {
                 resources.streams().format());
     }
 
-/** Checks the files that are opened after the engine, whose recovery changes the directory. */
- private static void refuseNewerData(Path directory) {
- if (!Files.isDirectory(directory)) return;
- try {
- NodeMembership.requireSupported(directory);
- SnapshotFormatCheck.requireSupported(directory.resolve(METADATA));
- } catch (IOException | UncheckedIOException unreadable) {
- throw new ShardStartupException("cannot read the data directory " + directory + ": " + unreadable.getMessage(), unreadable);
- }
- }
+    /** Checks the files that are opened after the engine, whose recovery changes the directory. */
+    private static void refuseNewerData(Path directory) {
+        if (!Files.isDirectory(directory)) return;
+        try {
+            NodeMembership.requireSupported(directory);
+            SnapshotFormatCheck.requireSupported(directory.resolve(METADATA));
+        } catch (IOException | UncheckedIOException unreadable) {
+            throw new ShardStartupException(
+                    "cannot read the data directory " + directory + ": " + unreadable.getMessage(),
+                    unreadable);
+        }
+    }
 
     /**
      * Gives a copied data directory a new node id. The stored address is replaced by the first view

@@ -1,10 +1,10 @@
 package io.lynse.shard.host;
 
-import io.lynse.shard.metadata.SnapshotFormatCheck;
-import io.lynse.storage.directory.VersionedMagic;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.shard.metadata.SnapshotFormatCheck;
 import io.lynse.storage.directory.AtomicFile;
 import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.directory.VersionedMagic;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,12 +50,12 @@ public final class HostDirectory implements AutoCloseable {
                 && Files.isDirectory(path.resolve(MEMBERS));
     }
 
-/** Throws if a newer version of Lynse wrote the host's files. Changes no file. */
- public static void requireSupported(Path path) throws IOException {
- VersionedMagic.requireSupported(path.resolve(IDENTITY), "LYNSEHOST1");
- VersionedMagic.requireSupported(path.resolve("placement"), "LYNSEPLACEMENT1");
- SnapshotFormatCheck.requireSupported(path.resolve(METADATA));
- }
+    /** Throws if a newer version of Lynse wrote the host's files. Changes no file. */
+    public static void requireSupported(Path path) throws IOException {
+        VersionedMagic.requireSupported(path.resolve(IDENTITY), "LYNSEHOST1");
+        VersionedMagic.requireSupported(path.resolve("placement"), "LYNSEPLACEMENT1");
+        SnapshotFormatCheck.requireSupported(path.resolve(METADATA));
+    }
 
     /**
      * Locks the directory, and initializes it if it is new.
@@ -66,7 +66,8 @@ public final class HostDirectory implements AutoCloseable {
         DataDirectory directory = DataDirectory.open(path);
         try {
             requireSupported(directory.path());
- HostIdentity identity = readIdentity(directory).orElseGet(() -> initialize(directory, name));
+            HostIdentity identity =
+                    readIdentity(directory).orElseGet(() -> initialize(directory, name));
             if (identity.clusterId() == null && !identity.name().equals(name)) {
                 // The name is fixed on joining, so that a rejected duplicate name can be corrected.
                 identity = new HostIdentity(name, null);

@@ -1,12 +1,12 @@
 package io.lynse.shard.host;
 
-import io.lynse.model.ProductVersion;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
+import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.HostDescription;
@@ -28,7 +28,6 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -41,8 +40,7 @@ import java.util.function.Supplier;
 public final class ReplicaHost implements MeterBinder, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaHost.class);
-    private static final String VERSION =
-            ProductVersion.number();
+    private static final String VERSION = ProductVersion.number();
 
     /** A member with a longer recovery finishes it in the background. */
     private static final Duration OPEN_WAIT = Duration.ofSeconds(30);

@@ -1,11 +1,11 @@
 package io.lynse.shard.membership;
 
-import io.lynse.storage.directory.VersionedMagic;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.membership.PersistentState.Assignment;
 import io.lynse.storage.directory.AtomicFile;
+import io.lynse.storage.directory.VersionedMagic;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,9 @@ final class MembershipFile {
         this.file = directory.resolve("membership");
     }
 
-    void requireSupported() { VersionedMagic.requireSupported(file, new String(MAGIC, StandardCharsets.US_ASCII)); }
+    void requireSupported() {
+        VersionedMagic.requireSupported(file, new String(MAGIC, StandardCharsets.US_ASCII));
+    }
 
     /**
      * Returns the stored state, or empty if the file does not exist.

@@ -47,8 +47,10 @@ public final class NodeMembership {
         this.state = started;
     }
 
-/** Throws if a newer version of Lynse wrote the membership file. Changes no file. */
- public static void requireSupported(Path directory) { new MembershipFile(directory).requireSupported(); }
+    /** Throws if a newer version of Lynse wrote the membership file. Changes no file. */
+    public static void requireSupported(Path directory) {
+        new MembershipFile(directory).requireSupported();
+    }
 
     /**
      * Loads the membership of a data directory.

@@ -3,53 +3,35 @@ package io.lynse.shard.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.engine.Engine;
+import io.lynse.engine.EngineSettings;
 import io.lynse.model.FormatLevel;
 import io.lynse.shard.host.HostDirectory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.SnapshotFormatCheck;
+import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.streams.StreamFormat;
+import io.lynse.streams.StreamResources;
+import io.lynse.streams.StreamSettings;
+import io.lynse.streams.segment.Compression;
 import io.lynse.wire.v1.MetadataImage;
 import io.lynse.wire.v1.OwnerSnapshot;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
-import io.lynse.engine.Engine;
-import io.lynse.engine.EngineSettings;
-import io.lynse.model.CollectionId;
-import io.lynse.model.cluster.Epoch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.source.EventSnapshot;
-import io.lynse.storage.dataset.StoredCollection;
-import io.lynse.storage.directory.StorageOpenException;
-import io.lynse.storage.entry.ApplyResult;
-import io.lynse.streams.StreamDataset;
-import io.lynse.streams.StreamEntries;
-import io.lynse.streams.StreamFormat;
-import io.lynse.streams.StreamResources;
-import io.lynse.streams.StreamSettings;
-import io.lynse.streams.segment.Compression;
-import io.lynse.wire.v1.AppendEvents;
-import io.lynse.wire.v1.CreateCollection;
-import io.lynse.wire.v1.CreateDatabase;
-import io.lynse.wire.v1.ElementType;
-import io.lynse.wire.v1.EntryType;
-import io.lynse.wire.v1.ExpireBlocks;
-import io.lynse.wire.v1.StreamBatch;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** A directory that a newer release wrote is refused, and no file in it changes. */
 class NewerDataIT {
@@ -57,7 +39,8 @@ class NewerDataIT {
     private static final int FIRST_FRAME = 128;
 
     @TempDir Path directory;
-    private final StreamResources resources = new StreamResources(StreamSettings.defaults(Compression.LZ4));
+    private final StreamResources resources =
+            new StreamResources(StreamSettings.defaults(Compression.LZ4));
 
     @AfterEach
     void closeResources() {
@@ -98,7 +81,10 @@ class NewerDataIT {
         writeData();
         Path file;
         try (Stream<Path> files = Files.list(directory.resolve("collections/" + Long.MAX_VALUE))) {
-            file = files.filter(each -> each.toString().contains("manifest_")).max(Path::compareTo).orElseThrow();
+            file =
+                    files.filter(each -> each.toString().contains("manifest_"))
+                            .max(Path::compareTo)
+                            .orElseThrow();
         }
         ByteBuffer bytes = read(file).order(ByteOrder.BIG_ENDIAN).putInt(VERSION_OFFSET, 99);
         Files.write(file, withChecksum(bytes, 0, bytes.capacity() - 4));
@@ -166,7 +152,10 @@ class NewerDataIT {
     }
 
     private static byte[] snapshot(int formatLevel) {
-        return OwnerSnapshot.newBuilder().setImage(MetadataImage.newBuilder().setFormatLevel(formatLevel)).build().toByteArray();
+        return OwnerSnapshot.newBuilder()
+                .setImage(MetadataImage.newBuilder().setFormatLevel(formatLevel))
+                .build()
+                .toByteArray();
     }
 
     private static ByteBuffer read(Path file) throws IOException {
@@ -176,8 +165,10 @@ class NewerDataIT {
     /** Writes the CRC32C of a range after that range. */
     private static byte[] withChecksum(ByteBuffer bytes, int from, int length) {
         var crc = new CRC32C();
-        crc.update(bytes.array(), from, length);
-        return bytes.putInt(from + length, (int) crc.getValue()).array();
+        crc.update(bytes.slice(from, length));
+ var content = new byte[bytes.capacity()];
+ bytes.putInt(from + length, (int) crc.getValue()).get(0, content);
+ return content;
     }
 
     private Engine open() {

@@ -192,7 +192,15 @@ public final class CatalogFile {
      * @throws StorageOpenException if a newer version of Lynse wrote it
      */
     public static void requireSupported(Path file) {
-        AtomicFile.read(file).filter(CatalogFile::hasHeader).ifPresent(content -> requireSupported(file, ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).getInt(MAGIC.length)));
+        AtomicFile.read(file)
+                .filter(CatalogFile::hasHeader)
+                .ifPresent(
+                        content ->
+                                requireSupported(
+                                        file,
+                                        ByteBuffer.wrap(content)
+                                                .order(ByteOrder.LITTLE_ENDIAN)
+                                                .getInt(MAGIC.length)));
     }
 
     private static void requireSupported(Path file, int version) {
@@ -209,7 +217,8 @@ public final class CatalogFile {
     }
 
     private static boolean hasHeader(byte[] content) {
-        return content.length >= HEADER_BYTES && Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
+        return content.length >= HEADER_BYTES
+                && Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
     /** Returns the oldest version that can represent the content. */

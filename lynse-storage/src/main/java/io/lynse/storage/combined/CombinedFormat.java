@@ -52,10 +52,13 @@ public final class CombinedFormat implements DatasetFormat {
     }
 
     @Override
- public void requireSupported(DataDirectory directory) throws IOException { first.requireSupported(directory); second.requireSupported(directory); }
+    public void requireSupported(DataDirectory directory) throws IOException {
+        first.requireSupported(directory);
+        second.requireSupported(directory);
+    }
 
- @Override
- public DatasetCatalog emptyCatalog() {
+    @Override
+    public DatasetCatalog emptyCatalog() {
         return new CombinedCatalog(first.emptyCatalog(), second.emptyCatalog());
     }
 

@@ -1,11 +1,11 @@
 package io.lynse.storage.directory;
 
-import io.lynse.storage.directory.StorageOpenException;
-
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Checks files whose magic ends with the digit of their format version, such as {@code LYNSEMB1}. */
+/**
+ * Checks files whose magic ends with the digit of their format version, such as {@code LYNSEMB1}.
+ */
 public final class VersionedMagic {
     private VersionedMagic() {}
 
@@ -21,7 +21,9 @@ public final class VersionedMagic {
         if (content.length <= digit) return;
         String found = new String(content, 0, magic.length(), StandardCharsets.US_ASCII);
         char version = found.charAt(digit);
-        if (found.startsWith(magic.substring(0, digit)) && version > magic.charAt(digit) && version <= '9') {
+        if (found.startsWith(magic.substring(0, digit))
+                && version > magic.charAt(digit)
+                && version <= '9') {
             throw new StorageOpenException(
                     "the file %s has format version %c, but this build supports version %c; run a newer version of Lynse"
                             .formatted(file, version, magic.charAt(digit)));

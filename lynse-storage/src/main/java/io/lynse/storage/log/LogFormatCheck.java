@@ -58,7 +58,8 @@ public final class LogFormatCheck {
                 if (fill(window, channel, position) < FrameHeader.HEADER_BYTES) return;
                 windowStart = position;
             }
-            FrameHeader frame = FrameHeader.read(window, (int) (position - windowStart), segment.id());
+            FrameHeader frame =
+                    FrameHeader.read(window, (int) (position - windowStart), segment.id());
             if (frame == null) return;
             FrameHeader.EntryHeader entry = frame.entry();
             if (!frame.isMarker() && !supports.test(entry.type(), entry.version())) {

@@ -77,12 +77,13 @@ record SegmentHeader(
     }
 
     /** Returns the format version, or 0 if the magic number or the CRC does not match. */
- static int version(ByteBuffer in) {
- boolean valid = in.getLong(0) == MAGIC && in.getInt(BYTES - 4) == FrameHeader.crc(in, 0, BYTES - 4);
- return valid ? in.getInt(8) : 0;
- }
+    static int version(ByteBuffer in) {
+        boolean valid =
+                in.getLong(0) == MAGIC && in.getInt(BYTES - 4) == FrameHeader.crc(in, 0, BYTES - 4);
+        return valid ? in.getInt(8) : 0;
+    }
 
- String fileName() {
+    String fileName() {
         return SegmentFiles.name(sequence);
     }
 
