@@ -1,5 +1,6 @@
 package io.lynse.storage;
 
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.checkpoint.CatalogFile;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.CorruptReplicaException;
@@ -63,11 +64,10 @@ record OpenedDirectory(
     /** Runs before recovery changes any file, so that the newer release can still open the data. */
     private static void refuseNewerData(DataDirectory directory, DatasetFormat format) {
         try {
-            CatalogFile.requireSupported(directory.resolve(DirectoryLayout.CATALOG));
-            LogFormatCheck.requireSupported(
-                    directory.resolve(DirectoryLayout.LOG), format::supports);
+            Lsn covered = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format).read().covered();
+ LogFormatCheck.requireSupported(directory.resolve(DirectoryLayout.LOG), covered, format::supports);
             format.requireSupported(directory);
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | UncheckedIOException | CorruptReplicaException unreadable) {
             // Recovery reads the same file, and decides between quarantine and failure.
             log.atDebug().setCause(unreadable).log("could not check the format versions");
         }

@@ -68,7 +68,8 @@ class NewerDataIT {
 
     @Test
     void logEntry() throws IOException {
-        writeData();
+ writeData();
+ Files.delete(directory.resolve("catalog")); // A start would replay the entry.
         Path file = directory.resolve("log/0000000001.wal");
         ByteBuffer bytes = read(file).putInt(FIRST_FRAME + 44, 999);
         Files.write(file, withChecksum(bytes, FIRST_FRAME, 60));

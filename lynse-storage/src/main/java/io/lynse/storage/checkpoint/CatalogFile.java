@@ -154,11 +154,23 @@ public final class CatalogFile {
     }
 
     private Content parse(byte[] content) {
-        if (!hasHeader(content)) throw corrupt("invalid file header");
+        if (content.length < HEADER_BYTES
+                || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            throw corrupt("invalid file header");
+        }
         ByteBuffer header =
                 ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
-        requireSupported(file, version);
+        if (version < VERSION || version > VERSION_WITH_ATTACHMENTS) {
+            throw new StorageOpenException(
+                    "the catalog "
+                            + file
+                            + " has format version "
+                            + version
+                            + ", but this build supports version "
+                            + VERSION_WITH_ATTACHMENTS
+                            + "; run a newer version of Lynse");
+        }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
         if (header.getInt() != crc(body)) throw corrupt("checksum mismatch");
         CatalogState state;
@@ -184,41 +196,6 @@ public final class CatalogFile {
         } catch (RuntimeException invalid) {
             throw corrupt(String.valueOf(invalid.getMessage()));
         }
-    }
-
-    /**
-     * Checks only the version of a catalog, which need not exist.
-     *
-     * @throws StorageOpenException if a newer version of Lynse wrote it
-     */
-    public static void requireSupported(Path file) {
-        AtomicFile.read(file)
-                .filter(CatalogFile::hasHeader)
-                .ifPresent(
-                        content ->
-                                requireSupported(
-                                        file,
-                                        ByteBuffer.wrap(content)
-                                                .order(ByteOrder.LITTLE_ENDIAN)
-                                                .getInt(MAGIC.length)));
-    }
-
-    private static void requireSupported(Path file, int version) {
-        if (version < VERSION || version > VERSION_WITH_ATTACHMENTS) {
-            throw new StorageOpenException(
-                    "the catalog "
-                            + file
-                            + " has format version "
-                            + version
-                            + ", but this build supports version "
-                            + VERSION_WITH_ATTACHMENTS
-                            + "; run a newer version of Lynse");
-        }
-    }
-
-    private static boolean hasHeader(byte[] content) {
-        return content.length >= HEADER_BYTES
-                && Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
     /** Returns the oldest version that can represent the content. */

@@ -1,5 +1,6 @@
 package io.lynse.storage.log;
 
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.StorageOpenException;
 
 import java.io.IOException;
@@ -24,23 +25,24 @@ public final class LogFormatCheck {
     /**
      * Checks every segment in a directory, which need not exist.
      *
+     * @param covered the last entry that a checkpoint covers. Entries up to it are never replayed.
      * @param supports returns whether an entry type and its payload version can be decoded
      * @throws StorageOpenException if a newer version of Lynse wrote a segment or an entry
      */
-    public static void requireSupported(Path directory, BiPredicate<Integer, Integer> supports)
+    public static void requireSupported(Path directory, Lsn covered, BiPredicate<Integer, Integer> supports)
             throws IOException {
         if (!Files.isDirectory(directory)) return;
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".wal")).toList()) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-                    checkSegment(file, channel, supports);
+                    checkSegment(file, channel, covered, supports);
                 }
             }
         }
     }
 
     private static void checkSegment(
-            Path file, FileChannel channel, BiPredicate<Integer, Integer> supports)
+            Path file, FileChannel channel, Lsn covered, BiPredicate<Integer, Integer> supports)
             throws IOException {
         ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         if (fill(window, channel, 0) < SegmentHeader.BYTES) return;
@@ -62,7 +64,7 @@ public final class LogFormatCheck {
                     FrameHeader.read(window, (int) (position - windowStart), segment.id());
             if (frame == null) return;
             FrameHeader.EntryHeader entry = frame.entry();
-            if (!frame.isMarker() && !supports.test(entry.type(), entry.version())) {
+            if (!frame.isMarker() && entry.lsn() > covered.value() && !supports.test(entry.type(), entry.version())) {
                 throw new StorageOpenException(
                         "the log entry at LSN %d in %s has type %d and version %d, which this build does not support; run the newer version of Lynse that wrote it"
                                 .formatted(entry.lsn(), file, entry.type(), entry.version()));
