@@ -64,7 +64,7 @@ record OpenedDirectory(
     /** Runs before recovery changes any file, so that the newer release can still open the data. */
     private static void refuseNewerData(DataDirectory directory, DatasetFormat format) {
         try {
-            Lsn covered = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format).read().covered();
+            Lsn covered = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format).read().state().lsn();
  LogFormatCheck.requireSupported(directory.resolve(DirectoryLayout.LOG), covered, format::supports);
             format.requireSupported(directory);
         } catch (IOException | UncheckedIOException | CorruptReplicaException unreadable) {

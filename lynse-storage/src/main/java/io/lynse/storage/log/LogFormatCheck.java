@@ -25,7 +25,7 @@ public final class LogFormatCheck {
     /**
      * Checks every segment in a directory, which need not exist.
      *
-     * @param covered the last entry that a checkpoint covers. Entries up to it are never replayed.
+     * @param covered the LSN of the catalog, whose version accounts for the entries up to it
      * @param supports returns whether an entry type and its payload version can be decoded
      * @throws StorageOpenException if a newer version of Lynse wrote a segment or an entry
      */
