@@ -64,8 +64,13 @@ record OpenedDirectory(
     /** Runs before recovery changes any file, so that the newer release can still open the data. */
     private static void refuseNewerData(DataDirectory directory, DatasetFormat format) {
         try {
-            Lsn covered = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format).read().state().lsn();
- LogFormatCheck.requireSupported(directory.resolve(DirectoryLayout.LOG), covered, format::supports);
+            Lsn covered =
+                    new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format)
+                            .read()
+                            .state()
+                            .lsn();
+            LogFormatCheck.requireSupported(
+                    directory.resolve(DirectoryLayout.LOG), covered, format::supports);
             format.requireSupported(directory);
         } catch (IOException | UncheckedIOException | CorruptReplicaException unreadable) {
             // Recovery reads the same file, and decides between quarantine and failure.

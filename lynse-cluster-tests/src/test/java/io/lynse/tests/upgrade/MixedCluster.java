@@ -1,6 +1,5 @@
 package io.lynse.tests.upgrade;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * A cluster whose processes can each run either release. The groups are {@code a, b} and {@code c,

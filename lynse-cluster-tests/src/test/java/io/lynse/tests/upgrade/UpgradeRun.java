@@ -50,9 +50,9 @@ class UpgradeRun {
             for (NumberedRows rows : collections) rows.checkpoint();
             // 4. to 6. Upgrade the replicas, the primaries and the coordinator.
             cluster.restart(CURRENT, "b", "d");
- cluster.restart(CURRENT, "a");
- cluster.restart(CURRENT, "c");
- cluster.restart(CURRENT, "coordinator");
+            cluster.restart(CURRENT, "a");
+            cluster.restart(CURRENT, "c");
+            cluster.restart(CURRENT, "coordinator");
             // 7. Run smoke tests.
             for (NumberedRows rows : collections) rows.verifyAll();
             assertThat(versions(cluster)).hasSize(5).doesNotContainValue(PREVIOUS_VERSION);
@@ -90,13 +90,12 @@ class UpgradeRun {
                 restart(cluster, load, PREVIOUS, "b", "x");
                 cluster.switchOver("sg0", "b");
                 load.awaitProgress();
-                
 
                 // Replicas come before primaries. At most one metadata owner is down.
                 restart(cluster, load, CURRENT, "a", "d");
                 cluster.rebuild("sg1", "d"); // The previous release is the snapshot source.
                 restart(cluster, load, CURRENT, "b", "x");
- restart(cluster, load, CURRENT, "c", "y");
+                restart(cluster, load, CURRENT, "c", "y");
 
                 assertNewFeaturesWork(cluster.api(), flat);
                 load.awaitProgress();
@@ -114,10 +113,13 @@ class UpgradeRun {
     }
 
     private static void restart(
-            MixedCluster cluster, ContinuousLoad load, MixedCluster.Release release, String... names)
+            MixedCluster cluster,
+            ContinuousLoad load,
+            MixedCluster.Release release,
+            String... names)
             throws IOException {
         System.out.printf("restarting %s on the %s release%n", List.of(names), release);
- cluster.restart(release, names);
+        cluster.restart(release, names);
         load.awaitProgress();
     }
 

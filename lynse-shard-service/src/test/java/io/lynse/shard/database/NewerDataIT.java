@@ -68,8 +68,8 @@ class NewerDataIT {
 
     @Test
     void logEntry() throws IOException {
- writeData();
- Files.delete(directory.resolve("catalog")); // A start would replay the entry.
+        writeData();
+        Files.delete(directory.resolve("catalog")); // A start would replay the entry.
         Path file = directory.resolve("log/0000000001.wal");
         ByteBuffer bytes = read(file).putInt(FIRST_FRAME + 44, 999);
         Files.write(file, withChecksum(bytes, FIRST_FRAME, 60));
@@ -167,9 +167,9 @@ class NewerDataIT {
     private static byte[] withChecksum(ByteBuffer bytes, int from, int length) {
         var crc = new CRC32C();
         crc.update(bytes.slice(from, length));
- var content = new byte[bytes.capacity()];
- bytes.putInt(from + length, (int) crc.getValue()).get(0, content);
- return content;
+        var content = new byte[bytes.capacity()];
+        bytes.putInt(from + length, (int) crc.getValue()).get(0, content);
+        return content;
     }
 
     private Engine open() {

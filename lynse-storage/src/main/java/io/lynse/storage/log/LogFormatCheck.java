@@ -29,7 +29,8 @@ public final class LogFormatCheck {
      * @param supports returns whether an entry type and its payload version can be decoded
      * @throws StorageOpenException if a newer version of Lynse wrote a segment or an entry
      */
-    public static void requireSupported(Path directory, Lsn covered, BiPredicate<Integer, Integer> supports)
+    public static void requireSupported(
+            Path directory, Lsn covered, BiPredicate<Integer, Integer> supports)
             throws IOException {
         if (!Files.isDirectory(directory)) return;
         try (Stream<Path> files = Files.list(directory)) {
@@ -64,7 +65,9 @@ public final class LogFormatCheck {
                     FrameHeader.read(window, (int) (position - windowStart), segment.id());
             if (frame == null) return;
             FrameHeader.EntryHeader entry = frame.entry();
-            if (!frame.isMarker() && entry.lsn() > covered.value() && !supports.test(entry.type(), entry.version())) {
+            if (!frame.isMarker()
+                    && entry.lsn() > covered.value()
+                    && !supports.test(entry.type(), entry.version())) {
                 throw new StorageOpenException(
                         "the log entry at LSN %d in %s has type %d and version %d, which this build does not support; run the newer version of Lynse that wrote it"
                                 .formatted(entry.lsn(), file, entry.type(), entry.version()));
