@@ -98,6 +98,15 @@ public final class LynseProcess implements AutoCloseable {
         return launch(name, directory, variables, command);
     }
 
+    /** Like {@link #start(String, Path, Map, List)}, but runs the alias {@code bin/lynxdb}. */
+    public static LynseProcess startLynxdb(
+            String name, Path directory, Map<String, String> variables, List<String> arguments)
+            throws IOException {
+        var command = new ArrayList<>(List.of(Repository.root().resolve("bin/lynxdb").toString()));
+        command.addAll(arguments);
+        return launch(name, directory, variables, command);
+    }
+
     /**
      * Runs {@code java ARGUMENTS} with the JDK of the tests, for a server that needs no packaged
      * jar. The output is appended to {@code FOLDER/NAME.log}.

@@ -25,6 +25,29 @@ record Nginx(Process process, Api api) implements AutoCloseable {
                 nodes.stream()
                         .map(node -> "server 127.0.0.1:" + node.port() + ";")
                         .collect(Collectors.joining(" "));
+        return start(
+                directory,
+                port,
+                """
+                upstream lynse { %s }
+                server {
+                    listen 127.0.0.1:%d;
+                    location / {
+                        proxy_pass http://lynse;
+                        proxy_http_version 1.1;
+                        proxy_set_header Connection "";
+                        proxy_set_header Host $host;
+                        proxy_buffering off;
+                    }
+                }
+                """
+                        .formatted(servers, port));
+    }
+
+    /**
+     * Starts nginx with a site's {@code upstream} and {@code server} blocks, which use the port.
+     */
+    static Nginx start(Path directory, int port, String site) throws IOException {
         Path config = directory.resolve("nginx.conf").toAbsolutePath();
         Files.writeString(
                 config,
@@ -35,27 +58,17 @@ record Nginx(Process process, Api api) implements AutoCloseable {
                 error_log stderr;
                 events {}
                 http {
-                  access_log off;
-                  client_body_temp_path nginx-temp;
-                  proxy_temp_path nginx-temp;
-                  fastcgi_temp_path nginx-temp;
-                  uwsgi_temp_path nginx-temp;
-                  scgi_temp_path nginx-temp;
-                  upstream lynse { %s }
-                  server {
-                    listen 127.0.0.1:%d;
+                    access_log off;
+                    client_body_temp_path nginx-temp;
+                    proxy_temp_path nginx-temp;
+                    fastcgi_temp_path nginx-temp;
+                    uwsgi_temp_path nginx-temp;
+                    scgi_temp_path nginx-temp;
                     keepalive_requests 1000000;
-                    location / {
-                      proxy_pass http://lynse;
-                      proxy_http_version 1.1;
-                      proxy_set_header Connection "";
-                      proxy_set_header Host $host;
-                      proxy_buffering off;
-                    }
-                  }
+                    %s
                 }
                 """
-                        .formatted(servers, port));
+                        .formatted(site));
         Process process =
                 new ProcessBuilder(
                                 PROGRAM.toString(),
