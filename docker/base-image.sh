@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: docker/base-image.sh [TAG]
 # Builds the base image of docker/Dockerfile (eclipse-temurin:25-jre) on a machine without access to a registry.
-# Requires a local JDK 25 and busybox, but no network. The image also gets this machine's C library and CA certificates.
+# Requires a local JDK 25 and busybox, but no network. The image also gets this machine's C library, CA certificates and wget.
 # An image that was pulled from a registry is not replaced.
 set -euo pipefail
 if [ $# -gt 1 ] || [ "${1:-}" = -h ]; then sed -n '2,5s/^# //p' "$0" >&2; exit 2; fi
@@ -18,7 +18,8 @@ find_jdk() {
 
 jdk=$(find_jdk)
 busybox=$(command -v busybox) || fail 'no busybox on the PATH: apt-get install busybox'
-made_of=$(cat "$0" "$jdk/release" "$busybox" | sha256sum | cut -c1-16)
+wget=$(command -v wget || true) # optional: the wget of BusyBox works without TLS, but cannot connect to Java 25 with it
+made_of=$(cat "$0" "$jdk/release" "$busybox" ${wget:+"$wget"} | sha256sum | cut -c1-16)
 if found=$(docker image inspect -f '{{len .RepoDigests}} {{index .Config.Labels "lynse.made-of"}}' "$tag" 2>/dev/null); then
   case $found in
     "0 $made_of") echo "$tag is up to date"; exit ;;
@@ -51,10 +52,11 @@ copy() { # copy FILE...: copies each file to the same path in the image, followi
   done
 }
 runtime=$root/opt/java/openjdk
-mapfile -t needed < <(ldd "$busybox" "$runtime/bin/java" "$runtime"/lib/server/libjvm.so "$runtime"/lib/lib{net,nio,zip}.so | grep -o '/[^ ]*\.so[^ ]* (' | tr -d ' (' | grep -v "^$root" | sort -u)
+mapfile -t needed < <(ldd "$busybox" ${wget:+"$wget"} "$runtime/bin/java" "$runtime"/lib/server/libjvm.so "$runtime"/lib/lib{net,nio,zip}.so | grep -o '/[^ ]*\.so[^ ]* (' | tr -d ' (' | grep -v "^$root" | sort -u)
 libraries=$(dirname "$(printf '%s\n' "${needed[@]}" | grep '/libc\.so')")
 copy "${needed[@]}" "$libraries"/lib{dl,gcc_s,m,nss_dns,nss_files,pthread,resolv,rt,stdc++}.so.[0-9]
 copy /etc/ssl/certs/ca-certificates.crt
+[ -z "$wget" ] || install "$wget" "$root/usr/bin/wget"
 
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
 echo 'root:x:0:0:root:/root:/bin/sh' >"$root/etc/passwd"

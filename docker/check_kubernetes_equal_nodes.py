@@ -3,7 +3,7 @@
 
     check_kubernetes_equal_nodes.py CHART [CHECK...]
 
-A check is named after its function. By default, all checks run in order. Requires helm4, kubectl, openssl, keytool and
+A check is named after its function. By default, all checks run in order. Requires helm4, kubectl, openssl and
 the CLI jar. .ci/kubernetes creates the cluster and the image. Pod logs and certificates go to target/kubernetes-equal-nodes.
 """
 
@@ -180,11 +180,7 @@ def scale(replicas: int) -> None:
 @contextlib.contextmanager
 def forwarded_cli() -> Iterator[Callable[..., str]]:
     """Yields a function that runs `lynse cluster` through a port forward to the first pod."""
-    store = OUTPUT / "authority.p12"
-    store.unlink(missing_ok=True)
-    run("keytool", "-importcert", "-noprompt", "-file", OUTPUT / "ca.crt", "-keystore", store, "-storepass", "changeit")
-    os.environ["JDK_JAVA_OPTIONS"] = f"-Djavax.net.ssl.trustStore={store} -Djavax.net.ssl.trustStorePassword=changeit"
-    os.environ["LYNSE_API_KEY"] = CLIENT_KEY
+    os.environ.update(LYNSE_API_KEY=CLIENT_KEY, LYNSE_TLS_AUTHORITY=str(OUTPUT / "ca.crt"))
     command = ["kubectl", "--namespace", "lynse", "port-forward", "pod/demo-lynse-node-0", ":3100"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as forward:
         try:

@@ -453,13 +453,9 @@ containers:
       - sh
       - -euc
       - |
-        {{- if $tlsSecret }}
-        # The wget of BusyBox has no such option, and cannot verify certificates.
-        case $(wget --help 2>&1) in *--ca-certificate*) authority=--ca-certificate=/etc/lynse-tls/ca.crt ;; esac
-        {{- end }}
         ask() {
           echo "$*" >&2
-          wget -qO- {{ if $tlsSecret }}${authority:-} {{ end }}--header "Authorization: Bearer ${KEY:-}" --header "Content-Type: application/json" ${2:+--post-data "$2"} "$URL$1"
+          wget -qO- {{ if $tlsSecret }}--ca-certificate /etc/lynse-tls/ca.crt {{ end }}--header "Authorization: Bearer ${KEY:-}" --header "Content-Type: application/json" ${2:+--post-data "$2"} "$URL$1"
         }
         {{- .script | nindent 8 }}
 {{- end -}}
