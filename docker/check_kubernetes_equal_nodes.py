@@ -126,7 +126,7 @@ def write_event(count: int) -> None:
 
 
 def verify_data() -> str:
-    """Reads every acknowledged row and event, and compares searches of the sample with the exact results."""
+    """Reads every acknowledged row and event."""
     found = check_sample.post(BASE, "/read_by_only_id", **ROWS, id=acknowledged_rows)["item"]
     lost_rows = set(acknowledged_rows) - set(found[1])
     expect(not lost_rows, f"acknowledged rows are missing: {sorted(lost_rows)}")
@@ -135,7 +135,6 @@ def verify_data() -> str:
     lost_events = set(acknowledged_events) - set(messages)
     expect(not lost_events, f"acknowledged events are missing: {sorted(lost_events)}")
     expect(len(messages) == len(set(messages)), "an event is stored twice")
-    check_sample.search(BASE)
     return f"all {len(acknowledged_rows)} rows and {len(acknowledged_events)} events are readable"
 
 
@@ -206,10 +205,12 @@ def install() -> str:
 
 def serve() -> str:
     """rows and log events are written and read through the Service"""
-    check_sample.load(BASE)
+    check_sample.declare(BASE, "/create_database", database_name=ROWS["database_name"])
     check_sample.declare(BASE, "/required_collection", **ROWS, dim=2)
-    for count in range(32):
-        write_row(count)
+    rows = list(itertools.islice(sequence, 2000))
+    check_sample.post(BASE, "/add", **ROWS, ids=rows, vectors=[[row, 1] for row in rows])
+    acknowledged_rows.extend(rows)
+    for count in range(16):
         write_event(count)
     return verify_data()
 

@@ -66,7 +66,7 @@ tls:
   # Name of an existing Secret with `tls.crt`, `tls.key` and `ca.crt`. If set, all ports use TLS. TLS cannot be enabled
   # or disabled after installation. docs/operations/kubernetes.md lists the names that the certificate needs.
   existingSecret: ""
-  # Enables mutual TLS between the pods. The certificate must also allow client authentication.
+  # Enables mutual TLS between the pods.
   requireNodeCertificates: false
 
 s3:

@@ -71,7 +71,8 @@ class SecurityChartIT {
                                     .containsEntry("URL", "https://" + SERVICE_HOST + ":7637");
                             assertThat(pod.at("/spec/volumes").findValuesAsText("key"))
                                     .containsExactly("ca.crt");
-assertThat(pod.at("/spec/containers/0/command/2").asText()).contains("--ca-certificate /etc/lynse-tls/ca.crt");
+                            assertThat(pod.at("/spec/containers/0/command/2").asText())
+                                    .contains("--ca-certificate /etc/lynse-tls/ca.crt");
                         });
         List<JsonNode> monitors = chart.ofKind("ServiceMonitor").toList();
         assertThat(monitors).isNotEmpty();
