@@ -470,6 +470,13 @@
         <skipTests>true</skipTests>
       </properties>
     </profile>
+    <!-- Runs only the upgrade tests. See lynse-cluster-tests. -->
+    <profile>
+      <id>upgrade</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
     <!-- Measures only the cost of replication. See lynse-cluster-tests. -->
     <profile>
       <id>costs</id>
