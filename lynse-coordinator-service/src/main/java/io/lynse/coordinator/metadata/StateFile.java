@@ -123,7 +123,8 @@ public final class StateFile implements AutoCloseable {
                         "cluster state "
                                 + path
                                 + " has a format that this build does not support; run a newer"
-                                + " version of Lynse");
+                                + " version of Lynse. If no newer version has run here, move the"
+                                + " file away: it is rebuilt from the metadata owners");
             }
             return new Content.Image(StateDocument.image(new ConfigValue("", document)));
         } catch (IOException unreadable) {

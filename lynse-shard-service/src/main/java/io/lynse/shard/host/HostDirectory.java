@@ -53,8 +53,22 @@ public final class HostDirectory implements AutoCloseable {
     /** Throws if a newer version of Lynse wrote the host's files. Changes no file. */
     public static void requireSupported(Path path) throws IOException {
         VersionedMagic.requireSupported(path.resolve(IDENTITY), "LYNSEHOST1");
-        VersionedMagic.requireSupported(path.resolve("placement"), "LYNSEPLACEMENT1");
+        Path placement = path.resolve("placement");
+        if (isIntactPlacement(placement)) {
+            VersionedMagic.requireSupported(placement, "LYNSEPLACEMENT1");
+        }
         SnapshotFormatCheck.requireSupported(path.resolve(METADATA));
+    }
+
+    /**
+     * A corrupt or unreadable placement must not stop the node: {@link DeletionGuard} handles it.
+     */
+    private static boolean isIntactPlacement(Path file) {
+        try {
+            return KnownPlacement.hasValidChecksum(Files.readAllBytes(file));
+        } catch (IOException missingOrUnreadable) {
+            return false;
+        }
     }
 
     /**

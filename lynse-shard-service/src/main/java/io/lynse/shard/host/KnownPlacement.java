@@ -29,6 +29,7 @@ import java.util.zip.CRC32C;
 public record KnownPlacement(long metaEpoch, long nextSerial, Set<String> members) {
 
     private static final int HEADER_LINES = 3;
+    private static final int CHECKSUM_LINE_BYTES = 9;
 
     public KnownPlacement {
         members = Set.copyOf(members);
@@ -75,6 +76,16 @@ public record KnownPlacement(long metaEpoch, long nextSerial, Set<String> member
         crc.update(lines.toString().getBytes(StandardCharsets.UTF_8));
         return (lines + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n")
                 .getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns whether the last line is the checksum of the others, in any format version. */
+    static boolean hasValidChecksum(byte[] content) {
+        int length = content.length - CHECKSUM_LINE_BYTES;
+        if (length < 0) return false;
+        var crc = new CRC32C();
+        crc.update(content, 0, length);
+        return new String(content, length, CHECKSUM_LINE_BYTES, StandardCharsets.UTF_8)
+                .equals(HexFormat.of().toHexDigits((int) crc.getValue()) + "\n");
     }
 
     /** Returns empty if the format or the checksum is wrong. */

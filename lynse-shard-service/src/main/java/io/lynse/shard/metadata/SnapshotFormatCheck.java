@@ -6,6 +6,8 @@ import io.lynse.model.FormatLevel;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.wire.v1.OwnerSnapshot;
 
+import org.apache.ratis.util.MD5FileUtil;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +30,7 @@ public final class SnapshotFormatCheck {
         try (Stream<Path> files = Files.walk(directory, SNAPSHOT_DEPTH)) {
             for (Path file : files.filter(SnapshotFormatCheck::isSnapshot).toList()) {
                 int level = formatLevel(file);
-                if (level > FormatLevel.ATTACHMENTS) {
+                if (level > FormatLevel.ATTACHMENTS && !failsChecksum(file)) {
                     throw new StorageOpenException(
                             "the cluster metadata %s has format level %d, but this build supports level %d; run a newer version of Lynse"
                                     .formatted(file, level, FormatLevel.ATTACHMENTS));
@@ -39,6 +41,12 @@ public final class SnapshotFormatCheck {
 
     private static boolean isSnapshot(Path file) {
         return String.valueOf(file.getFileName()).matches("snapshot\\.\\d+_\\d+");
+    }
+
+    /** A corrupt snapshot says nothing about its release, and Ratis may never load it. */
+    private static boolean failsChecksum(Path file) throws IOException {
+        var stored = MD5FileUtil.readStoredMd5ForFile(file.toFile());
+        return stored != null && !stored.equals(MD5FileUtil.computeMd5ForFile(file.toFile()));
     }
 
     private static int formatLevel(Path file) throws IOException {

@@ -1,6 +1,7 @@
 package io.lynse.shard.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.engine.Engine;
@@ -17,6 +18,7 @@ import io.lynse.streams.segment.Compression;
 import io.lynse.wire.v1.MetadataImage;
 import io.lynse.wire.v1.OwnerSnapshot;
 
+import org.apache.ratis.util.MD5FileUtil;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -119,9 +122,26 @@ class NewerDataIT {
 
     @Test
     void placementFile() throws IOException {
-        Path file = Files.writeString(directory.resolve("placement"), "LYNSEPLACEMENT2\n");
+        String lines = "LYNSEPLACEMENT2\n";
+        var crc = new CRC32C();
+        crc.update(lines.getBytes(StandardCharsets.UTF_8));
+        Path file =
+                Files.writeString(
+                        directory.resolve("placement"), lines + "%08x\n".formatted(crc.getValue()));
 
         assertRefused(() -> HostDirectory.requireSupported(directory), file);
+    }
+
+    @Test
+    void aCorruptVersionIsNotMistakenForANewerRelease() throws IOException {
+        Files.writeString(directory.resolve("placement"), "LYNSEPLACEMENT3\n1\n1\n00000000\n");
+        Path snapshots = Files.createDirectories(directory.resolve("metadata/group/sm"));
+        Path file =
+                Files.write(snapshots.resolve("snapshot.1_20"), snapshot(FormatLevel.ATTACHMENTS));
+        MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
+        Files.write(file, snapshot(FormatLevel.ATTACHMENTS + 1));
+
+        assertThatCode(() -> HostDirectory.requireSupported(directory)).doesNotThrowAnyException();
     }
 
     /** Leaves a pinned catalog and no {@code node.place}, both of which a start would change. */
