@@ -98,6 +98,12 @@ class AccessMatrixIT {
         int port = FreePorts.find(1).getFirst();
         try (Server node = Server.node(directory.resolve("node"), LOOPBACK, port, properties())) {
             checkRoutes(node, GRANTED);
+            for (String prefix : List.of("/%69nternal", "/internal;a=b", "/docs/../internal")) {
+                String path = prefix + "/grpc/lynse.v1.Shard/Probe";
+                assertThat(node.api().withKey(ADMIN).postJson(path, "").status())
+                        .as(path)
+                        .isEqualTo(403);
+            }
             Path config =
                     Files.writeString(
                             directory.resolve("cluster.json"),
@@ -250,6 +256,9 @@ class AccessMatrixIT {
                 assertLacks("admin", api.withKey(key).postWithRetry(route, replace));
             }
         }
+        ApiResponse otherType =
+                api.withKey(WRITE).post("/required_collection", with(items, "dtypes", "float16"));
+        assertThat(otherType.status()).as("%s", otherType).isEqualTo(400);
         api.withKey(WRITE).callWithRetry("/delete", with(items, "ids", List.of(1)));
         assertLacks("read", api.withKey(WRITE).post("/delete", with(items, "where", "a = 1")));
         api.withKey(ADMIN).callWithRetry("/delete", with(items, "where", "a = 1"));

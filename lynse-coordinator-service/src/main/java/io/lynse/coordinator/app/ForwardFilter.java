@@ -8,6 +8,7 @@ import io.lynse.coordinator.peer.Forwarder;
 import io.lynse.coordinator.peer.RequiredCollectionRequest;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.limit.BodyFilter;
@@ -161,6 +162,11 @@ final class ForwardFilter implements Filter {
                 Deadline.after(ForwardPolicy.timeout(in.getRequestURI(), requestTimeout));
         Deadline wait = deadline.atMost(LEADER_WAIT);
         boolean proxied = in.getHeader(ForwardPolicy.PROXIED) != null;
+        // These routes accept any key, and only their controllers know that they act as admin.
+        if (in.getRequestURI().equals("/create_database")
+                || in.getRequestURI().equals(RequiredCollectionRequest.PATH)) {
+            Caller.forwardsAdminAction();
+        }
         while (true) {
             switch (ForwardPolicy.decide(
                     self, lease.heldLease().isPresent(), lease.status().leader(), proxied)) {

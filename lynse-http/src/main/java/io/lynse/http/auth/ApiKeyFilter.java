@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -77,8 +78,13 @@ public final class ApiKeyFilter implements Filter {
             throws IOException, ServletException {
         var in = (HttpServletRequest) request;
         var out = (HttpServletResponse) response;
-        Optional<Access> entry = AccessPolicy.entry(in.getMethod(), in.getRequestURI());
-        Access required = entry.orElse(Access.ADMIN);
+        // Tomcat selects the servlet by the decoded and normalized path, not by the raw one.
+        String routed = in.getServletPath() + Objects.requireNonNullElse(in.getPathInfo(), "");
+        Optional<Access> entry = AccessPolicy.entry(in.getMethod(), routed);
+        Access required =
+                entry.equals(Optional.of(Access.NODE))
+                        ? Access.NODE
+                        : AccessPolicy.required(in.getMethod(), in.getRequestURI());
         KeyGrant grant = authenticate(in.getRequestURI(), in.getHeader("Authorization"));
         var caller = new Caller(grant, in.getRemoteAddr());
         if (!grant.allows(required)) {

@@ -37,6 +37,14 @@ public final class Caller {
     }
 
     /**
+     * Records that the request creates or replaces something on another process, so that this
+     * process audits it with the client's address. Has no effect outside a request.
+     */
+    public static void forwardsAdminAction() {
+        if (CURRENT.isBound() && isAdmin()) CURRENT.get().usedAdmin = true;
+    }
+
+    /**
      * Adds the key's name and the caller's address to a route's own audit event, which then
      * replaces the general event of the request. Has no effect outside a request.
      */

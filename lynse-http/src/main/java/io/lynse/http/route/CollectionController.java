@@ -66,6 +66,12 @@ final class CollectionController {
         } else {
             // Unlike openCollection, this cannot create a collection that was just dropped.
             info = catalog.describeCollection(name);
+            if (info.elementType() != spec.elementType()) {
+                throw RouteContext.invalid(
+                        "dtypes",
+                        "Invalid argument: collection vector dtype %s does not match requested dtype %s"
+                                .formatted(info.elementType().text(), spec.elementType().text()));
+            }
         }
         Envelope envelope = Envelope.of(name);
         IntegerRouting routing = catalog.integerRouting(name, deadline);
