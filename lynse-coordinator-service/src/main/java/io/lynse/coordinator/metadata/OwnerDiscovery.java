@@ -35,6 +35,7 @@ public final class OwnerDiscovery {
     private static final Logger log = LoggerFactory.getLogger(OwnerDiscovery.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
     private static final Duration STORE_RETRY_INTERVAL = Duration.ofSeconds(2);
 
     /** How long a refusing host keeps listening, so that the other seeds reach the same refusal. */
@@ -240,6 +241,13 @@ public final class OwnerDiscovery {
             if (state != null && state.metaEpoch() >= cached.metaEpoch()) return;
         }
         ImageFollower confirmed = read(owners, deadline);
+        // Owners that started with this process respond before they have elected a leader.
+        long responding = owners.stream().filter(o -> survey.states().get(o) != null).count();
+        Deadline election = deadline.atMost(ELECTION_WAIT);
+        while (confirmed == null && responding > owners.size() / 2 && !election.passed()) {
+            sleep(RETRY_INTERVAL);
+            confirmed = read(owners, deadline);
+        }
         if (confirmed == null) return;
         RollbackDetector.detect(cached, confirmed.image(), cache.path())
                 .ifPresent(
