@@ -36,8 +36,8 @@ class ClusterPageIT {
                         state -> assertThat(state).isEqualTo("up"),
                         release -> assertThat(release).isEqualTo(version),
                         cpu -> assertThat(cpu).matches("[0-9]+%"),
-                        heap -> assertThat(heap).matches("[0-9.]+ [MG]B"),
-                        diskFree -> assertThat(diskFree).matches("[0-9.]+ [MGT]B"));
+                        heap -> assertThat(heap).matches("[0-9.]+ [MG]iB"),
+                        diskFree -> assertThat(diskFree).matches("[0-9.]+ [MGT]iB"));
         assertThat(browser.texts("main button, #groups, [role=alert]")).isEmpty();
     }
 

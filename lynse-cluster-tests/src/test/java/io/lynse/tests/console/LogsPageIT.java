@@ -111,7 +111,7 @@ class LogsPageIT {
     void aTimechartHasALinePerGroupAndStatsHasABarPerGroup() {
         open("from page-web | timechart span=5m count by status", storedHour());
         browser.waitForCount("#results canvas", 1);
-        assertThat(browser.texts("#results .u-label")).containsExactly("Time", "200", "500");
+        assertThat(browser.texts("#results .u-label")).containsExactly("200", "500");
 
         open("from page-web | stats count by status", storedHour() + "&view=chart");
         browser.waitForCount(".bars progress", 2);
