@@ -1,5 +1,7 @@
 package io.lynse.http.vector;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.VectorFieldOperations;
@@ -48,10 +50,22 @@ final class IndexController {
                 Objects.requireNonNullElse(body.textOrNull("index_mode"), IndexMode.DEFAULT.text());
         IndexMode mode = VectorFieldRules.mode(text);
         IndexParameters parameters = IndexParameters.of(mode, requestedParameters(body));
-        VectorFieldRules.requireDimension(mode, catalog.describeCollection(name).dimension());
+        requireDimension(mode, name);
         maintenance.setIndex(name, mode, parameters, deadline);
         context.audit("build_index", name);
         return echo(body, text);
+    }
+
+    /**
+     * Leaves a missing collection to the backend, because a group member must instead refer the
+     * client to its coordinator.
+     */
+    private void requireDimension(IndexMode mode, CollectionName name) {
+        try {
+            VectorFieldRules.requireDimension(mode, catalog.describeCollection(name).dimension());
+        } catch (LynseException failure) {
+            if (!(failure.error() instanceof LynseError.NotFound)) throw failure;
+        }
     }
 
     @PostMapping("/build_vector_field_index")
