@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Tests the cluster of docker-compose.equal-nodes.yml through nginx, and then removes it.
 
-Requires Docker with Compose and the jars (mvn -DskipTests package). Exits with 75 if the nginx image is unavailable.
-If the MinIO image is unavailable, the nodes run without an object store.
+Requires Docker with Compose and the jars (mvn -DskipTests package). If nginx or minio is on the PATH, its image is
+built locally instead of pulled. Exits with 75 if there is no nginx image. Without a MinIO image, S3 is not used.
 """
 
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import urllib.request
@@ -25,7 +26,12 @@ def compose(*arguments: str) -> str:
     return subprocess.run([*COMPOSE, *arguments], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
-def image_is_available(service: str) -> bool:
+def prepare_image(service: str) -> bool:
+    """Builds or pulls the image of nginx or MinIO, and returns whether it is available."""
+    variable = f"{service.upper()}_IMAGE"
+    if variable not in os.environ and shutil.which(service):
+        os.environ[variable] = f"lynse-{service}:local"
+        subprocess.run([COMPOSE_FILE.parent / "docker/equal-nodes/image.sh", service, os.environ[variable]], check=True)
     image = json.loads(compose("config", "--format", "json"))["services"][service]["image"]
     commands = (["docker", "image", "inspect", image], ["docker", "pull", image])
     return any(subprocess.run(command, check=False, capture_output=True).returncode == 0 for command in commands)
@@ -62,7 +68,7 @@ def check_restart(base: str) -> None:
 def check() -> None:
     compose("build", "--quiet")
     services = ["nginx"]  # nginx depends on the nodes
-    if image_is_available("minio"):
+    if prepare_image("minio"):
         services.append("minio")
     else:
         print("The MinIO image cannot be pulled, so S3 is not used. Set MINIO_IMAGE to a local image.", file=sys.stderr)
@@ -79,7 +85,7 @@ def check() -> None:
 
 def main() -> int:
     os.environ.update(PREBUILT_JARS="1", NGINX_PORT="0")  # Docker selects a free port
-    if not image_is_available("nginx"):
+    if not prepare_image("nginx"):
         print("The nginx image cannot be pulled. Set NGINX_IMAGE to a local image.", file=sys.stderr)
         return SKIPPED
     try:
