@@ -2,6 +2,7 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.error.LynseError;
+import io.lynse.http.route.ClusterCommandPath;
 
 import org.jspecify.annotations.Nullable;
 
@@ -64,8 +65,6 @@ public final class ForwardPolicy {
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(24);
 
-    private static final String OPERATOR_PREFIX = "/cluster/";
-
     private ForwardPolicy() {}
 
     public sealed interface Decision {
@@ -87,7 +86,7 @@ public final class ForwardPolicy {
     public static boolean isControl(String path) {
         return CONTROL_PATHS.contains(path)
                 || SNAPSHOT_PATHS.contains(path)
-                || path.startsWith(OPERATOR_PREFIX);
+                || ClusterCommandPath.matches(path);
     }
 
     /**

@@ -107,6 +107,7 @@ class ForwardPolicyTest {
             strings = {
                 "/",
                 "/search",
+                "/cluster/_bulk",
                 "/add",
                 "/upsert_binary",
                 "/delete",

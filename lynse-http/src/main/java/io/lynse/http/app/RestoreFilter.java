@@ -2,6 +2,7 @@ package io.lynse.http.app;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.route.ClusterCommandPath;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -36,7 +37,7 @@ public final class RestoreFilter implements Filter {
                     "/cluster_info",
                     "/coordinator_status");
     private static final List<String> OPERATOR_PREFIXES =
-            List.of("/cluster/", "/api/v1/cluster/", "/meters/", "/internal/");
+            List.of("/api/v1/cluster/", "/meters/", "/internal/");
 
     private final Supplier<Optional<String>> progress;
 
@@ -74,6 +75,7 @@ public final class RestoreFilter implements Filter {
 
     private static boolean isOperatorPath(String path) {
         return OPERATOR_PATHS.contains(path)
+                || ClusterCommandPath.matches(path)
                 || OPERATOR_PREFIXES.stream().anyMatch(path::startsWith);
     }
 }

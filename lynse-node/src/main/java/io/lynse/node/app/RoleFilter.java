@@ -4,6 +4,7 @@ import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.route.ClusterCommandPath;
 import io.lynse.model.cluster.HostRole;
 
 import jakarta.servlet.Filter;
@@ -65,7 +66,8 @@ final class RoleFilter implements Filter {
      */
     static boolean accepts(String path, boolean forwarded) {
         return OPERATOR_PATHS.contains(path)
-                || Stream.of("/cluster/", "/api/v1/cluster/", "/meters/").anyMatch(path::startsWith)
+                || ClusterCommandPath.matches(path)
+                || Stream.of("/api/v1/cluster/", "/meters/").anyMatch(path::startsWith)
                 || (forwarded && ForwardPolicy.isControl(path));
     }
 

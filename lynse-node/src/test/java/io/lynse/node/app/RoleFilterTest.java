@@ -14,6 +14,7 @@ class RoleFilterTest {
         "/cluster/drain, false, true",
         "/create_database, true, true",
         "/create_database, false, false",
+        "/cluster/_bulk, false, false",
         "/search, false, false",
         "/search, true, false"
     })
