@@ -1,5 +1,6 @@
 package io.lynse.http.backup;
 
+import io.lynse.http.auth.Access;
 import io.lynse.http.backup.BackupJobs.BackupJob;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
@@ -43,27 +44,28 @@ final class BackupController {
                 given == null
                         ? DEFAULT_NAME.format(Instant.now())
                         : BucketLayout.requireBackupName(given);
-        return start(
+        return startAdminJob(
                 "backup_create", Map.of(NAME, name), progress -> backups.create(name, progress));
     }
 
     @PostMapping("/cluster/backup/list")
     Envelope list(JsonObject body) {
         body.allowOnly();
-        return start("backup_list", Map.of(), _ -> backups.list());
+        backups.requireAvailable();
+        return state(jobs.start(Access.READ, "backup_list", Map.of(), _ -> backups.list()));
     }
 
     @PostMapping("/cluster/backup/verify")
     Envelope verify(JsonObject body) {
         String name = reference(body);
-        return start(
+        return startAdminJob(
                 "backup_verify", Map.of(NAME, name), progress -> backups.verify(name, progress));
     }
 
     @PostMapping("/cluster/backup/delete")
     Envelope delete(JsonObject body) {
         String name = reference(body);
-        return start(
+        return startAdminJob(
                 "backup_delete", Map.of(NAME, name), progress -> backups.delete(name, progress));
     }
 
@@ -71,7 +73,7 @@ final class BackupController {
     Envelope sweep(JsonObject body) {
         body.allowOnly("dry_run");
         boolean dryRun = body.flag("dry_run", false);
-        return start(
+        return startAdminJob(
                 "backup_sweep",
                 Map.of("dry_run", dryRun),
                 progress -> backups.sweep(dryRun, progress));
@@ -90,9 +92,10 @@ final class BackupController {
         return reference;
     }
 
-    private Envelope start(String action, Map<String, Object> fields, BackupJobs.JobAction work) {
+    private Envelope startAdminJob(
+            String action, Map<String, Object> fields, BackupJobs.JobAction work) {
         backups.requireAvailable();
-        return state(jobs.start(action, fields, work));
+        return state(jobs.start(Access.ADMIN, action, fields, work));
     }
 
     private static Envelope state(BackupJob job) {

@@ -2,6 +2,7 @@ package io.lynse.http.backup;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Access;
 import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.store.ObjectStoreException;
 
@@ -11,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ import java.util.function.Function;
 
 /**
  * Runs backup commands in the background, because they can outlast any request timeout. Jobs exist
- * only in this process's memory. Each job is audited when it begins and when it ends.
+ * only in this process's memory. An admin job is audited when it begins and when it ends.
  */
 final class BackupJobs implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupJobs.class);
@@ -59,7 +61,7 @@ final class BackupJobs implements AutoCloseable {
         }
     }
 
-    private final LinkedHashMap<String, BackupJob> jobs = new LinkedHashMap<>();
+    private final Map<Access, Map<String, BackupJob>> jobsByAccess = new EnumMap<>(Access.class);
     // Platform threads, because checksums would occupy the carrier of a virtual thread.
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
@@ -68,9 +70,15 @@ final class BackupJobs implements AutoCloseable {
     /**
      * Starts a job.
      *
+     * @param access the access that the command requires. The limits apply to each level
+     *     separately, so that a read key cannot block an administrator's jobs or evict their
+     *     reports.
      * @throws LynseException Overloaded if too many jobs are running
      */
-    synchronized BackupJob start(String action, Map<String, Object> fields, JobAction work) {
+    synchronized BackupJob start(
+            Access access, String action, Map<String, Object> fields, JobAction work) {
+        Map<String, BackupJob> jobs =
+                jobsByAccess.computeIfAbsent(access, _ -> new LinkedHashMap<>());
         List<BackupJob> finished =
                 jobs.values().stream().filter(job -> job.report != null).toList();
         if (jobs.size() - finished.size() >= RUNNING_MAX) {
@@ -84,12 +92,11 @@ final class BackupJobs implements AutoCloseable {
         var job = new BackupJob();
         threads.execute(
                 () -> {
-                    audit(action, fields, "begun");
+                    boolean audited = access == Access.ADMIN;
+                    if (audited) audit(action, fields, "begun");
                     BackupReport report = run(work, job);
-                    audit(
-                            action,
-                            fields,
-                            report.error() == null ? "done" : "failed: " + report.error());
+                    String outcome = report.error() == null ? "done" : "failed: " + report.error();
+                    if (audited) audit(action, fields, outcome);
                     job.report = report;
                     job.finished.countDown();
                 });
@@ -98,8 +105,10 @@ final class BackupJobs implements AutoCloseable {
     }
 
     synchronized BackupJob require(String id) {
-        BackupJob job = jobs.get(id);
-        if (job != null) return job;
+        for (Map<String, BackupJob> jobs : jobsByAccess.values()) {
+            BackupJob job = jobs.get(id);
+            if (job != null) return job;
+        }
         throw new LynseException(
                 new LynseError.NotFound(
                         "backup job",

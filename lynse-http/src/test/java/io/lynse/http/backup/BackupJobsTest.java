@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.auth.Access;
 import io.lynse.http.backup.BackupJobs.BackupJob;
 import io.lynse.objectstore.backup.BackupReport;
 
@@ -31,9 +32,9 @@ class BackupJobsTest {
     void rejectsAJobWhileTooManyAreRunning() {
         var result = new CompletableFuture<BackupReport>();
         for (int i = 0; i < BackupJobs.RUNNING_MAX; i++)
-            jobs.start("test", Map.of(), _ -> result.join());
+            jobs.start(Access.ADMIN, "test", Map.of(), _ -> result.join());
 
-        assertThatThrownBy(() -> jobs.start("test", Map.of(), _ -> DONE))
+        assertThatThrownBy(() -> jobs.start(Access.ADMIN, "test", Map.of(), _ -> DONE))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed ->
@@ -43,12 +44,31 @@ class BackupJobsTest {
     }
 
     @Test
+    void readJobsNeitherBlockNorEvictAdminJobs() {
+        BackupJob earlier = jobs.start(Access.ADMIN, "test", Map.of(), _ -> DONE);
+        assertThat(earlier.await(TIMEOUT)).contains(DONE);
+        for (int i = 0; i < BackupJobs.RETAINED_MAX; i++) {
+            assertThat(jobs.start(Access.READ, "test", Map.of(), _ -> DONE).await(TIMEOUT))
+                    .contains(DONE);
+        }
+        var result = new CompletableFuture<BackupReport>();
+        for (int i = 0; i < BackupJobs.RUNNING_MAX; i++) {
+            jobs.start(Access.READ, "test", Map.of(), _ -> result.join());
+        }
+
+        assertThat(jobs.start(Access.ADMIN, "test", Map.of(), _ -> DONE).await(TIMEOUT))
+                .contains(DONE);
+        assertThat(jobs.require(earlier.id)).isSameAs(earlier);
+        result.complete(DONE);
+    }
+
+    @Test
     void evictsOnlyFinishedJobs() {
         var result = new CompletableFuture<BackupReport>();
-        BackupJob running = jobs.start("test", Map.of(), _ -> result.join());
+        BackupJob running = jobs.start(Access.ADMIN, "test", Map.of(), _ -> result.join());
         var finished = new ArrayList<BackupJob>();
         for (int i = 0; i < BackupJobs.RETAINED_MAX; i++) {
-            finished.add(jobs.start("test", Map.of(), _ -> DONE));
+            finished.add(jobs.start(Access.ADMIN, "test", Map.of(), _ -> DONE));
             assertThat(finished.getLast().await(TIMEOUT)).contains(DONE);
         }
 
