@@ -338,6 +338,7 @@ final class ClusterCommand implements Runnable {
         try (var from = connect(source, sourceKey, ADOPTION_CALL_TIMEOUT);
                 var to = connect(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
             new Adoption(from, to, new AdoptionPrinter(line.getOut(), line.getErr())).run();
+            line.getErr().println(Adoption.OMITTED_DATA_WARNING);
             return 0;
         }
     }

@@ -2,6 +2,7 @@ package io.lynse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.demo.StubCoordinator;
 import io.lynse.cli.demo.StubCoordinator.Request;
 import io.lynse.cli.demo.StubCoordinator.Response;
@@ -97,7 +98,8 @@ class AdoptCommandIT {
                         "db/c: %,d rows copied, 0 already present, 1 deleted rows skipped"
                                 .formatted(ROWS));
         assertThat(err.toString())
-                .containsSubsequence("(0%)", "(40%)", "(80%)", "(100%)", "indexing db/c: HNSW-L2");
+                .containsSubsequence("(0%)", "(40%)", "(80%)", "(100%)", "indexing db/c: HNSW-L2")
+                .contains(Adoption.OMITTED_DATA_WARNING);
     }
 
     @Test

@@ -28,6 +28,11 @@ import java.util.function.Supplier;
  */
 public final class Adoption {
 
+    /** The API cannot list sparse vectors or blobs, so the warning applies to every source. */
+    public static final String OMITTED_DATA_WARNING =
+            "warning: log streams, sparse vectors, named vector fields and blobs are not copied. If"
+                    + " the source has any, keep it until you have moved them.";
+
     /** Limits each request to about 4 MB of JSON. */
     private static final int NUMBERS_PER_BATCH = 400_000;
 
