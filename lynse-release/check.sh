@@ -144,7 +144,7 @@ check_archive() {
   run_demo "$work/lynse"
   announce 'servers without AOT caches'
   run_servers "$home"
-  "$work/lynse" bench help >/dev/null
+  "$work/lynse" bench --help >/dev/null
   # Permissions do not stop root from writing.
   [ -z "$(find "$home" -newer "$work/jre/release")" ] || fail 'a program wrote to the installation directory'
 

@@ -11,12 +11,7 @@ import java.util.concurrent.Callable;
  */
 @Command(
         name = "bench",
-        description = {
-            "Runs benchmarks on this machine. lynse bench engine measures storage and search on one"
-                    + " node, without a network.",
-            "lynse bench logs measures log ingest and queries on one node, through HTTP. Add --help"
-                    + " to either for its options."
-        })
+        description = "Runs benchmarks on this machine. lynse bench --help lists them.")
 final class BenchCommand implements Callable<Integer> {
 
     @Unmatched private String[] arguments = {};
