@@ -11,6 +11,7 @@ import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.Ordered;
 
 /** Wires TLS into the web server, and starts the reloading of its files. */
@@ -34,7 +35,12 @@ public class TlsBeans {
                 tls, files, () -> registry.updateBundle(Tls.BUNDLE, tls.current().bundle));
     }
 
+    /**
+     * Starts the reloader before the web server's filters. A filter can wait indefinitely for the
+     * cluster to form, and a corrected certificate must take effect during that wait.
+     */
     @Bean
+    @DependsOn("tlsReloader")
     TomcatConnectorCustomizer httpsConnector(Tls tls, TlsSettings files) {
         return connector -> {
             tls.secure(connector);

@@ -108,6 +108,26 @@ class SecuredEqualNodesE2E {
         }
     }
 
+    @Test
+    void clusterFormsAfterAWaitingNodeGetsTheRightCertificate() throws IOException {
+        try (var cluster = new EqualCluster("equal-corrected", 3, 2)) {
+            Certificate valid = Certificate.generate(cluster.directory(), "node");
+            Certificate foreign = Certificate.generate(cluster.directory(), "foreign");
+            Files.copy(valid.certificate(), authority(valid));
+            secure(cluster, cluster.node(0), valid, NODE_KEY).start();
+            secure(cluster, cluster.node(1), valid, NODE_KEY).start();
+            Node waiting = secure(cluster, cluster.node(2), foreign, NODE_KEY);
+            waiting.start();
+            await().atMost(TIMEOUT)
+                    .until(waiting::output, output -> output.contains("waiting to form or join"));
+
+            Files.writeString(foreign.privateKey(), Files.readString(valid.privateKey()));
+            Files.writeString(foreign.certificate(), Files.readString(valid.certificate()));
+
+            awaitHealthy(httpsApi(waiting, valid), 3);
+        }
+    }
+
     /** Adds the other certificate to the authority, and then makes it every node's own. */
     private static void renew(Certificate files, Certificate next, EqualCluster cluster)
             throws IOException {
