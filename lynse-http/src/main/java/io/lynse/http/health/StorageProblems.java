@@ -32,8 +32,8 @@ public final class StorageProblems {
                         .formatted(node, impact),
                 "Free space on the disk of the data directory, or enlarge the disk. Dropping a"
                     + " collection also frees space. The node recovers without a restart. If the"
-                    + " watermark is too high for this disk, lower lynse.disk-hard-free and restart"
-                    + " the node");
+                    + " watermark is too high for this disk, lower lynse.disk-hard-free, set"
+                    + " lynse.disk-soft-free to at least the same value, and restart the node");
     }
 
     /** Describes failing uploads by the error of one of them. */
