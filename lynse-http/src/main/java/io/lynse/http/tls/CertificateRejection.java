@@ -1,13 +1,11 @@
 package io.lynse.http.tls;
 
 import io.grpc.Status;
+import io.lynse.http.auth.RejectionLog;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The error with which a node rejects the certificate of a caller, on both transports. */
 public final class CertificateRejection {
@@ -20,11 +18,7 @@ public final class CertificateRejection {
     /** The start of the gRPC status description, which continues with the cause. */
     private static final String PREFIX = "a node certificate is required: ";
 
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
-
-    CertificateRejection() {}
+    private CertificateRejection() {}
 
     static String message(String cause) {
         return PREFIX + cause;
@@ -45,14 +39,7 @@ public final class CertificateRejection {
                 : null;
     }
 
-    /** Logs a rejection, at most once a minute. */
-    void log(String caller, String cause) {
-        long now = System.nanoTime();
-        long next = nextLogNanos.get();
-        if (now - next < 0 || !nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) return;
-        log.atWarn()
-                .addKeyValue("caller", caller)
-                .addKeyValue("reason", cause)
-                .log("rejected a call without a valid node certificate");
+    static RejectionLog newLog() {
+        return new RejectionLog(log, "rejected a call without a valid node certificate");
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.http.tls;
 
 import io.lynse.error.LynseError;
+import io.lynse.http.auth.RejectionLog;
 import io.lynse.http.error.HttpErrors;
 
 import jakarta.servlet.Filter;
@@ -29,7 +30,7 @@ final class NodeCertificateFilter implements Filter {
     private static final int CONNECTIONS_MAX = 8192;
 
     private final Tls tls;
-    private final CertificateRejection rejections = new CertificateRejection();
+    private final RejectionLog rejections = CertificateRejection.newLog();
 
     /** The ids of accepted connections, least recently used first. Tomcat never reuses an id. */
     private final SequencedSet<String> accepted = new LinkedHashSet<>();
@@ -48,7 +49,7 @@ final class NodeCertificateFilter implements Filter {
             chain.doFilter(request, response);
             return;
         }
-        rejections.log(request.getRemoteAddr(), cause);
+        rejections.warn(request.getRemoteAddr(), cause);
         var http = (HttpServletResponse) response;
         http.setHeader(CertificateRejection.HEADER, cause);
         // The caller can present another certificate only on another connection.

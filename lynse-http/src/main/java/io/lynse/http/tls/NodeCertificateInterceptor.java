@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.lynse.http.auth.RejectionLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class NodeCertificateInterceptor implements ServerInterceptor {
     private static final String ACCEPTED = "io.lynse.accepted";
 
     private final Tls tls;
-    private final CertificateRejection rejections = new CertificateRejection();
+    private final RejectionLog rejections = CertificateRejection.newLog();
 
     NodeCertificateInterceptor(Tls tls) {
         this.tls = tls;
@@ -43,7 +44,7 @@ final class NodeCertificateInterceptor implements ServerInterceptor {
             if (session != null) session.putValue(ACCEPTED, true);
             return next.startCall(call, headers);
         }
-        rejections.log(
+        rejections.warn(
                 String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)), cause);
         call.close(CertificateRejection.status(cause), new Metadata());
         return new ServerCall.Listener<>() {};

@@ -1,5 +1,6 @@
 package io.lynse.shard.grpc;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -8,8 +9,10 @@ import io.grpc.StatusRuntimeException;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.auth.RejectionLog;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Requires {@code authorization: Bearer KEY} on every call if the node has an API key. */
 final class ApiKeyInterceptor implements ServerInterceptor {
@@ -19,6 +22,10 @@ final class ApiKeyInterceptor implements ServerInterceptor {
     private static final String BEARER = "Bearer ";
 
     private final ApiKeys keys;
+    private final RejectionLog rejections =
+            new RejectionLog(
+                    LoggerFactory.getLogger(ApiKeyInterceptor.class),
+                    "rejected a gRPC call without a valid API key");
 
     ApiKeyInterceptor(ApiKeys keys) {
         this.keys = keys;
@@ -27,7 +34,11 @@ final class ApiKeyInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (isAuthorized(headers.get(AUTHORIZATION))) return next.startCall(call, headers);
+        String authorization = headers.get(AUTHORIZATION);
+        if (isAuthorized(authorization)) return next.startCall(call, headers);
+        rejections.warn(
+                String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+                authorization == null ? "no key" : "wrong key");
         StatusRuntimeException rejection =
                 GrpcErrors.toGrpc(new LynseError.Unauthorized("Unauthorized"));
         Metadata trailers = rejection.getTrailers();
