@@ -56,14 +56,19 @@ final class MixedCluster implements AutoCloseable {
 
     /** Starts the previous release, and returns a flat and an HNSW collection with rows. */
     List<NumberedRows> startPreviousRelease() throws IOException {
-        for (Node node : cluster.nodes()) node.startFrom(Release.PREVIOUS.installation());
-        cluster.awaitServing();
-        awaitHealthy();
+        startAll(Release.PREVIOUS);
         var flat = new NumberedRows(balancer, "flat", "FLAT-L2");
         var graph = new NumberedRows(balancer, "graph", "HNSW-L2");
         flat.create(api(), 200);
         graph.create(api(), 6000);
         return List.of(flat, graph);
+    }
+
+    /** Starts every process on a release, and waits until the cluster is healthy. */
+    void startAll(Release release) throws IOException {
+        for (Node node : cluster.nodes()) node.startFrom(release.installation());
+        cluster.awaitServing();
+        awaitHealthy();
     }
 
     /**

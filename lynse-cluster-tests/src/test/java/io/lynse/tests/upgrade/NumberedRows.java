@@ -66,6 +66,12 @@ final class NumberedRows {
         acknowledged = first + count;
     }
 
+    /** Stops expecting the latest rows, after a backup without them was restored. */
+    void forgetLatest(int count) {
+        int remaining = acknowledged - count;
+        acknowledged = remaining;
+    }
+
     /** Reads the latest acknowledged row and a random one. */
     void read() throws IOException {
         int latest = acknowledged - 1;

@@ -12,6 +12,7 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.LynseProcess;
 
 import org.junit.jupiter.api.Test;
+import org.springframework.util.FileSystemUtils;
 
 import tools.jackson.databind.JsonNode;
 
@@ -30,17 +31,18 @@ import java.util.stream.Stream;
  */
 class UpgradeRun {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final List<String> SHARD_NODES = List.of("a", "b", "c", "d");
     private static final Map<String, ?> SPARSE =
             Map.of("indices", List.of(7), "values", List.of(1.5));
 
     @Test
-    void anUpgradeWithPausedWritesKeepsEveryRow() throws IOException {
+    void anUpgradeWithPausedWritesKeepsEveryRowAndItsBackupCanBeRestored() throws IOException {
         try (var cluster = new MixedCluster("upgrade-paused", "coordinator")) {
             List<NumberedRows> collections = cluster.startPreviousRelease();
 
             // 1. Back up the data directories. A running node's copy needs a pinned checkpoint.
             for (NumberedRows rows : collections) rows.checkpoint();
-            for (String name : List.of("a", "b", "c", "d")) {
+            for (String name : SHARD_NODES) {
                 copy(cluster.node(name).dataDirectory(), backupOf(cluster, name));
             }
             int rowsInBackup = collections.getFirst().count();
@@ -63,7 +65,28 @@ class UpgradeRun {
             }
             assertThat(collections.getFirst().count()).isEqualTo(rowsInBackup + 200);
             assertNewFeaturesWork(cluster.api(), collections.getFirst());
+
+            // The new formats prevent a rollback, so only the backup leads to the old release.
+            restoreBackup(cluster);
+            for (NumberedRows rows : collections) {
+                rows.forgetLatest(200);
+                rows.verifyAll();
+                rows.add(100);
+                rows.verifyAll();
+            }
         }
+    }
+
+    private static void restoreBackup(MixedCluster cluster) throws IOException {
+        cluster.node("coordinator").stop();
+        for (String name : SHARD_NODES) cluster.node(name).stop();
+        for (String name : SHARD_NODES) {
+            Path data = cluster.node(name).dataDirectory();
+            FileSystemUtils.deleteRecursively(data);
+            copy(backupOf(cluster, name), data);
+        }
+        Files.delete(cluster.directory().resolve("cluster_state.cache.json"));
+        cluster.startAll(PREVIOUS);
     }
 
     @Test
