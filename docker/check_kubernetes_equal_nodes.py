@@ -98,6 +98,11 @@ def members_by_node() -> dict[str, int]:
     return {node["id"]: node["primaries"] + node["replicas"] for node in data("/api/v1/cluster/status")["nodes"]}
 
 
+def leader() -> str:
+    """Returns the node that holds the coordinator lease, or an empty string."""
+    return next((str(node["id"]) for node in data("/api/v1/cluster/status")["nodes"] if node["leader"]), "")
+
+
 def await_healthy(node_count: int) -> None:
     def is_healthy() -> bool:
         status = data("/api/v1/cluster/status")
@@ -151,6 +156,13 @@ def apply_secret(name: str, entries: dict[str, str]) -> None:
     run("kubectl", "--namespace", "lynse", "apply", "--validate=false", "--filename", "-", given=json.dumps(secret))
 
 
+def create_snapshot_claim() -> None:
+    # All pods share a ReadWriteOnce volume, because the cluster has one machine.
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "lynse-snapshots"}, "spec": spec}
+    run("kubectl", "--namespace", "lynse", "apply", "--validate=false", "--filename", "-", given=json.dumps(claim))
+
+
 def create_certificate(name: str, *options: object) -> None:
     run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN=lynse-{name}",
         "-keyout", OUTPUT / f"{name}.key", "-out", OUTPUT / f"{name}.crt", *options)
@@ -196,6 +208,7 @@ def install() -> str:
     create_certificate("ca", "-addext", "keyUsage=keyCertSign")
     issue_node_certificate()
     apply_secret("lynse-keys-file", {"keys.txt": SHIPPER_ENTRY})
+    create_snapshot_claim()
     helm("install", sys.argv[1], "--values", sys.argv[1] + "/ci/kubernetes-equal-nodes.yaml", "--wait")
     route_requests_to_service()
     await_healthy(3)
@@ -294,8 +307,23 @@ def restart() -> str:
     return under_load(roll)
 
 
+def restore_snapshot() -> str:
+    """a snapshot that one leader wrote is restored by the next leader"""
+    copy = {**ROWS, "collection_name": "restored"}
+    check_sample.post(BASE, "/snapshot_collection", **ROWS, snapshot_path="rows")
+    writer = leader()
+    kubectl("delete", "pod", writer, "--timeout=5m")
+    await_healthy(3)
+    await_that(f"a leader other than {writer}", lambda: leader() not in ("", writer))
+    check_sample.post(BASE, "/restore_collection", **copy, snapshot_path="rows")
+    rows = check_sample.post(BASE, "/collection_shape", **copy)["shape"][0]
+    expect(rows == len(acknowledged_rows), f"{rows} of {len(acknowledged_rows)} rows were restored")
+    return f"{writer} wrote {rows} rows, and {leader()} restored them"
+
+
 def main() -> int:
-    checks = {check.__name__: check for check in (install, serve, delete_pod, scale_up, scale_down, reload_secrets, restart)}
+    in_order = (install, serve, delete_pod, scale_up, scale_down, reload_secrets, restart, restore_snapshot)
+    checks = {check.__name__: check for check in in_order}
     names = sys.argv[2:] or list(checks)
     if len(sys.argv) < 2 or not set(names) <= set(checks):
         raise SystemExit(f"{__doc__}\nChecks: {', '.join(checks)}")

@@ -69,6 +69,11 @@ tls:
   # Enables mutual TLS between the pods.
   requireNodeCertificates: false
 
+snapshots:
+  # Name of an existing PersistentVolumeClaim for snapshots and exports. All coordinators or equal nodes mount it, so it
+  # needs the access mode `ReadWriteMany`. If empty, each pod keeps its own snapshots. See docs/guides/snapshots.md.
+  existingClaim: ""
+
 s3:
   # S3 bucket for uploads, backups and sealed log blocks. If empty, S3 is not used. See docs/operations/s3.md.
   bucket: ""

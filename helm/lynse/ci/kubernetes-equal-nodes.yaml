@@ -1,4 +1,4 @@
-# The values that .ci/kubernetes installs for equal nodes, with mutual TLS and a keys file.
+# The values that .ci/kubernetes installs for equal nodes, with mutual TLS, a keys file and a snapshot volume.
 layout: equal-nodes
 auth:
   clientKey: for-clients
@@ -8,6 +8,8 @@ auth:
 tls:
   existingSecret: lynse-tls
   requireNodeCertificates: true
+snapshots:
+  existingClaim: lynse-snapshots
 node:
   image:
     tag: check

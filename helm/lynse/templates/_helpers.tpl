@@ -65,6 +65,15 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "lynse.tlsSecret" -}}{{ (.Values.tls).existingSecret | default "" }}{{- end -}}
 {{- define "lynse.keysFileSecret" -}}{{ (.Values.auth.keysFile).existingSecret | default "" }}{{- end -}}
 
+{{- define "lynse.snapshotClaim" -}}{{ (.Values.snapshots).existingClaim | default "" }}{{- end -}}
+
+{{- define "lynse.snapshotRoot" -}}
+{{- if include "lynse.snapshotClaim" . }}
+- name: LYNSE_SNAPSHOT_ROOT
+  value: /snapshots
+{{- end }}
+{{- end -}}
+
 {{- define "lynse.scheme" -}}{{ if include "lynse.tlsSecret" . }}https{{ else }}http{{ end }}{{- end -}}
 
 {{- /* Full DNS name of the Service that clients use. */ -}}
@@ -73,10 +82,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
 {{- /*
-Volumes and mounts for the certificate and the keys file. Arguments: root, servesClients.
+Volumes and mounts for the certificate, the keys file and snapshots. Arguments: root, servesClients.
 The mounts must not use subPath, because the kubelet does not update such a mount when its Secret changes.
 */ -}}
-{{- define "lynse.secretVolumes" -}}
+{{- define "lynse.optionalVolumes" -}}
 {{- with include "lynse.tlsSecret" .root }}
 - name: tls
   secret:
@@ -93,9 +102,14 @@ The mounts must not use subPath, because the kubelet does not update such a moun
     items:
       - {key: {{ .root.Values.auth.keysFile.entry | default "keys.txt" | quote }}, path: keys.txt}
 {{- end }}
+{{- if and .servesClients (include "lynse.snapshotClaim" .root) }}
+- name: snapshots
+  persistentVolumeClaim:
+    claimName: {{ include "lynse.snapshotClaim" .root | quote }}
+{{- end }}
 {{- end -}}
 
-{{- define "lynse.secretMounts" -}}
+{{- define "lynse.optionalMounts" -}}
 {{- if include "lynse.tlsSecret" .root }}
 - name: tls
   mountPath: /etc/lynse-tls
@@ -105,6 +119,10 @@ The mounts must not use subPath, because the kubelet does not update such a moun
 - name: keys
   mountPath: /etc/lynse-keys
   readOnly: true
+{{- end }}
+{{- if and .servesClients (include "lynse.snapshotClaim" .root) }}
+- name: snapshots
+  mountPath: /snapshots
 {{- end }}
 {{- end -}}
 
@@ -436,7 +454,7 @@ containers:
     image: {{ include "lynse.image" (dict "root" .root "image" $image) }}
     imagePullPolicy: {{ $image.pullPolicy }}
     securityContext: {{- toYaml .root.Values.containerSecurityContext | nindent 6 }}
-    {{- with include "lynse.secretMounts" (dict "root" .root) }}
+    {{- with include "lynse.optionalMounts" (dict "root" .root) }}
     volumeMounts: {{- trim . | nindent 6 }}
     {{- end }}
     env:

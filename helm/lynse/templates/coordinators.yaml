@@ -76,6 +76,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.name
             {{- with include "lynse.keys" . | trim }}{{ . | nindent 12 }}{{ end }}
+            {{- with include "lynse.snapshotRoot" . | trim }}{{ . | nindent 12 }}{{ end }}
             {{- include "lynse.settings" (dict "root" . "service" .Values.coordinator "minHeap" "512m") | trim | nindent 12 }}
           ports:
             - name: http
@@ -95,9 +96,9 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
-            {{- with include "lynse.secretMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with include "lynse.optionalMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
       volumes:
-        {{- with include "lynse.secretVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
+        {{- with include "lynse.optionalVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
         - name: cluster
           configMap:
             name: {{ $full }}-cluster

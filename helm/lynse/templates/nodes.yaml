@@ -71,6 +71,7 @@ spec:
             - name: LYNSE_CLUSTER_REPLICATION_FACTOR
               value: {{ $node.replicationFactor | quote }}
             {{- with include "lynse.keys" . | trim }}{{ . | nindent 12 }}{{ end }}
+            {{- with include "lynse.snapshotRoot" . | trim }}{{ . | nindent 12 }}{{ end }}
             {{- include "lynse.settings" (dict "root" . "service" $node "minHeap" "1g") | trim | nindent 12 }}
           ports:
             - name: http
@@ -101,9 +102,9 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
-            {{- with include "lynse.secretMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with include "lynse.optionalMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
       volumes:
-        {{- with include "lynse.secretVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
+        {{- with include "lynse.optionalVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
         - name: tmp
           emptyDir: {}
         {{- if not $node.persistence.enabled }}

@@ -76,9 +76,9 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
-            {{- with include "lynse.secretMounts" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with include "lynse.optionalMounts" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 12 }}{{ end }}
       volumes:
-        {{- with include "lynse.secretVolumes" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 8 }}{{ end }}
+        {{- with include "lynse.optionalVolumes" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 8 }}{{ end }}
         - name: tmp
           emptyDir: {}
         {{- if not $.Values.shard.persistence.enabled }}

@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the chart's {@code tls} and {@code auth.keysFile} values in both layouts. */
+/**
+ * Checks the chart's {@code tls}, {@code auth.keysFile} and {@code snapshots} values in both
+ * layouts.
+ */
 class SecurityChartIT {
 
     private static final Path DEFAULTS = Helm.CHART.resolve("ci/defaults.yaml");
@@ -55,6 +58,23 @@ class SecurityChartIT {
                 assertThat(pod.toString()).doesNotContain("named-keys", "LYNSE_API_KEYS_FILE");
             } else {
                 assertThat(sourceOf(pod, "LYNSE_API_KEYS_FILE")).isEqualTo("named-keys/roles");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shards", "equal-nodes"})
+    void onlyPodsThatServeClientsShareTheSnapshotVolume(String layout) throws IOException {
+        for (JsonNode workload : secured(layout).workloads()) {
+            JsonNode pod = workload.at("/spec/template/spec");
+            String root = ChartIT.variables(pod.at("/containers/0")).get("LYNSE_SNAPSHOT_ROOT");
+            if (pod.at("/containers/0/name").asText().equals("shard")) {
+                assertThat(pod.toString()).doesNotContain("shared-files", "LYNSE_SNAPSHOT_ROOT");
+            } else {
+                JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "mountPath", root);
+                JsonNode volume = find(pod.at("/volumes"), "name", mount.at("/name").asText());
+                assertThat(volume.at("/persistentVolumeClaim/claimName").asText())
+                        .isEqualTo("shared-files");
             }
         }
     }
@@ -139,8 +159,8 @@ class SecurityChartIT {
 
     /** With {@code --reuse-values}, values that the installed chart did not have get no default. */
     @Test
-    void bothValuesMayBeAbsent() throws IOException {
-        assertThat(helm().render(DEFAULTS, "--set", "tls=null,auth.keysFile=null"))
+    void optionalValuesMayBeAbsent() throws IOException {
+        assertThat(helm().render(DEFAULTS, "--set", "tls=null,auth.keysFile=null,snapshots=null"))
                 .isEqualTo(helm().render(DEFAULTS));
     }
 
@@ -172,7 +192,7 @@ class SecurityChartIT {
                         "--set",
                         "auth.existingSecret=keys,auth.keysFile.existingSecret=named-keys",
                         "--set",
-                        "auth.keysFile.entry=roles");
+                        "auth.keysFile.entry=roles,snapshots.existingClaim=shared-files");
     }
 
     private static Helm helm() {

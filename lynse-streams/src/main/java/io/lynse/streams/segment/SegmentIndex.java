@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The chunk index of a segment whose bytes are located anew for each chunk. Immutable. */
+/** The chunk index of a segment whose bytes are located again for each chunk. Immutable. */
 public final class SegmentIndex {
     // Upper bounds of an encoded ChunkEntry, and of the index frame's other bytes and the footer.
     private static final long ENTRY_BYTES_MAX = 83;
