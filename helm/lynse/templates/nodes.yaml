@@ -60,6 +60,9 @@ spec:
             # A node must keep its address, but a replaced pod gets another IP address.
             - name: LYNSE_CLUSTER_ADVERTISE
               value: $(LYNSE_CLUSTER_NODE_ID).{{ $domain }}
+            # A pod can get the IP address of a deleted pod. It must reject the calls for that pod's name.
+            - name: LYNSE_HOST_NAME
+              value: $(LYNSE_CLUSTER_NODE_ID).{{ $domain }}
             - name: LYNSE_CLUSTER_GRPC_PORT
               value: {{ $node.grpcPort | quote }}
             - name: LYNSE_CLUSTER_SEEDS

@@ -44,6 +44,13 @@ spec:
               value: {{ $.Values.shard.port | quote }}
             - name: LYNSE_DATA_DIR
               value: /data
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            # A pod can get the IP address of a deleted pod. It must reject the calls for that pod's name.
+            - name: LYNSE_HOST_NAME
+              value: $(POD_NAME).{{ $full }}-shards.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
             # A rolling update changes several groups at once, and a restarted pod is ready before it has caught up.
             # This setting makes the next pod delay its shutdown until the cluster no longer depends on it.
             - name: LYNSE_STOP_WAIT

@@ -365,7 +365,7 @@ class ChartIT {
                                                         : ProductSettings.ofCoordinators());
                                 assertThat(names)
                                         .filteredOn(name -> !name.startsWith("LYNSE_"))
-                                        .isSubsetOf("JDK_JAVA_OPTIONS", "POD_IP");
+                                        .isSubsetOf("JDK_JAVA_OPTIONS", "POD_IP", "POD_NAME");
                             });
         }
     }

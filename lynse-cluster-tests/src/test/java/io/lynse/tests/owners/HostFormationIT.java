@@ -18,6 +18,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
+import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.host.ReplicaHost;
@@ -133,8 +134,7 @@ class HostFormationIT {
                 ReplicaHost.start(
                         settings,
                         MemberSettings.DEFAULT,
-                        ApiKeys.NONE,
-                        Tls.NONE,
+                        new Credentials(ApiKeys.NONE, Tls.NONE),
                         RequestMemory::unbounded);
         var node =
                 new Node(

@@ -11,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lynse.http.net.MisdirectedCalls;
 import io.lynse.http.tls.Tls;
 import io.netty.channel.ChannelOption;
 
@@ -94,7 +95,7 @@ public final class ShardClients implements AutoCloseable {
                                             CONNECT_MILLIS_MAX)
                                     .maxInboundMessageSize(INBOUND_BYTES_MAX);
                     if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
-                    return tls.reconnectOnRenewal(builder.build());
+                    return tls.reconnectOnRenewal(MisdirectedCalls.buildReconnecting(builder));
                 },
                 HttpChannel.Resources.create(apiKey, tls));
     }

@@ -1,4 +1,6 @@
-/** Network probes that check whether another process is running. */
+/**
+ * Network checks: whether another process is running, and whether a call reached the right node.
+ */
 @NullMarked
 package io.lynse.http.net;
 

@@ -13,6 +13,7 @@ import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.net.NodeHostName;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
@@ -20,6 +21,7 @@ import io.lynse.node.config.HostPort;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.app.ShardSettings;
+import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.ReplicaHost;
 import io.lynse.shard.metrics.IndexMetrics;
@@ -76,8 +78,7 @@ class ClusterNode {
                         cluster.groups(),
                         cluster.replicationFactor()),
                 shard.hostedMembers(logs, store),
-                node.nodeKeys(),
-                tls,
+                new Credentials(node.nodeKeys(), tls, new NodeHostName(shard.hostName())),
                 budgets::request);
     }
 

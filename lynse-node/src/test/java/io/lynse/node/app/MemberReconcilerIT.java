@@ -13,6 +13,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
+import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.host.ReplicaHost;
@@ -48,8 +49,7 @@ class MemberReconcilerIT {
                 ReplicaHost.start(
                         settings,
                         MemberSettings.DEFAULT,
-                        ApiKeys.of("key"),
-                        Tls.NONE,
+                        new Credentials(ApiKeys.of("key"), Tls.NONE),
                         RequestMemory::unbounded);
         authority = new FixedAuthority(imageOf("own", host));
         reconciler = new MemberReconciler(authority, host);

@@ -12,6 +12,7 @@ import io.lynse.http.backend.Backend;
 import io.lynse.http.backup.BackupRoutes;
 import io.lynse.http.backup.BackupSource;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.net.NodeHostName;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.HybridClock;
 import io.lynse.objectstore.store.ConfiguredStore;
@@ -174,8 +175,8 @@ public class ShardNode {
     }
 
     @Bean
-    Credentials credentials(HttpApiSettings api, Tls tls) {
-        return new Credentials(api.keys(), tls);
+    Credentials credentials(HttpApiSettings api, Tls tls, ShardSettings shard) {
+        return new Credentials(api.keys(), tls, new NodeHostName(shard.hostName()));
     }
 
     /** The owner is idle until this node is made a metadata owner. */
@@ -348,8 +349,10 @@ public class ShardNode {
 
     /** Serves gRPC calls over HTTP for coordinators that cannot reach the gRPC port. */
     @Bean
-    ServletRegistrationBean<GrpcWebBridge> grpcWebBridge(GrpcLifecycle grpc) {
-        return new ServletRegistrationBean<>(new GrpcWebBridge(grpc::server), GrpcWeb.PATH + "/*");
+    ServletRegistrationBean<GrpcWebBridge> grpcWebBridge(
+            GrpcLifecycle grpc, Credentials credentials) {
+        return new ServletRegistrationBean<>(
+                new GrpcWebBridge(grpc::server, credentials.hostName()), GrpcWeb.PATH + "/*");
     }
 
     @Bean

@@ -50,6 +50,8 @@ import java.util.Locale;
  *     primary whose replicas are all stale, or as a metadata owner while another owner is down. The
  *     node does not wait if no coordinator has probed it for 30 s. Use this for rolling restarts.
  *     The wait counts toward the supervisor's kill timeout.
+ * @param hostName the DNS name in this node's cluster address. If it is set, the node rejects calls
+ *     between nodes that were sent to another name.
  */
 @ConfigurationProperties("lynse")
 public record ShardSettings(
@@ -65,7 +67,8 @@ public record ShardSettings(
         @Nullable Integer scrubMbPerSec,
         @DefaultValue("1s") Duration replicationTimeout,
         @DefaultValue("30s") Duration checksumInterval,
-        @DefaultValue("0s") Duration stopWait) {
+        @DefaultValue("0s") Duration stopWait,
+        @DefaultValue("") String hostName) {
 
     private static final long BYTES_PER_MB = 1_000_000;
     private static final Duration REPLICATION_TIMEOUT_MIN =
@@ -78,7 +81,7 @@ public record ShardSettings(
                     "lynse.disk-soft-free and lynse.disk-hard-free must be set together");
         }
         if (diskSoftFree != null && diskHardFree != null) {
-            var unused = new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes());
+            var _ = new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes());
         }
         if (logFollowerBytes != null && logFollowerBytes.isNegative()) {
             throw new IllegalArgumentException("lynse.log-follower-bytes must not be negative");

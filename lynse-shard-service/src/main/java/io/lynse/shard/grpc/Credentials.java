@@ -2,6 +2,7 @@ package io.lynse.shard.grpc;
 
 import io.grpc.ManagedChannel;
 import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.net.NodeHostName;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.metadata.MetadataOwner;
@@ -11,8 +12,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/** The API keys and TLS settings with which this node and its peers authenticate each other. */
-public record Credentials(ApiKeys keys, Tls tls) {
+/**
+ * The API keys, TLS settings and host name with which this node and its peers identify each other.
+ */
+public record Credentials(ApiKeys keys, Tls tls, NodeHostName hostName) {
+
+    /** Creates the credentials of a node that accepts calls for any host name. */
+    public Credentials(ApiKeys keys, Tls tls) {
+        this(keys, tls, NodeHostName.ANY);
+    }
 
     /** Returns a factory of authenticated channels, see {@link NodeChannels#factory}. */
     public Function<String, ManagedChannel> channels() {

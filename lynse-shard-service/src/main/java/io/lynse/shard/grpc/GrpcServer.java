@@ -14,6 +14,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.engine.Engine;
+import io.lynse.http.net.MisdirectedCalls;
 import io.lynse.memory.RequestMemory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.PersistentState;
@@ -146,6 +147,7 @@ public final class GrpcServer {
         return credentials
                 .tls()
                 .server(tls -> NettyServerBuilder.forAddress(address, tls))
+                .intercept(MisdirectedCalls.rejectedBy(credentials.hostName()))
                 .executor(calls)
                 .callExecutor(new ControlExecutorSupplier(control))
                 .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)

@@ -11,6 +11,7 @@ import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.net.NodeHostName;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.GrpcWeb.Frame;
 import io.lynse.wire.v1.ShardGrpc;
@@ -51,14 +52,16 @@ public final class GrpcWebBridge extends HttpServlet {
                                     Function.identity()));
 
     private final transient Supplier<@Nullable GrpcServer> node;
+    private final transient NodeHostName hostName;
 
     /**
      * Creates the servlet.
      *
      * @param node supplies the server, or null until it has started
      */
-    public GrpcWebBridge(Supplier<@Nullable GrpcServer> node) {
+    public GrpcWebBridge(Supplier<@Nullable GrpcServer> node, NodeHostName hostName) {
         this.node = node;
+        this.hostName = hostName;
     }
 
     @Override
@@ -82,6 +85,12 @@ public final class GrpcWebBridge extends HttpServlet {
         response.setContentType(GrpcWeb.CONTENT_TYPE);
         InputStream in = request.getInputStream();
         try {
+            LynseError misdirected = hostName.rejectionOf(request.getHeader("Host"));
+            if (misdirected != null) {
+                response.setHeader(
+                        "Connection", "close"); // The caller must resolve the name again.
+                throw new LynseException(misdirected);
+            }
             BlockingClientCall<Q, A> call = startCall(method, request);
             try {
                 forwardRequest(method, in, call);

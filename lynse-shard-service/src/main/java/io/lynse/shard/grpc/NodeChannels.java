@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.lynse.http.net.MisdirectedCalls;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.model.cluster.HostedUri;
@@ -98,7 +99,7 @@ public final class NodeChannels {
                 headers.put(AUTHORIZATION, "Bearer " + apiKey);
                 builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
             }
-            return tls.reconnectOnRenewal(builder.build());
+            return tls.reconnectOnRenewal(MisdirectedCalls.buildReconnecting(builder));
         };
     }
 }

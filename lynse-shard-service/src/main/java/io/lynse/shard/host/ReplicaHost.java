@@ -1,7 +1,5 @@
 package io.lynse.shard.host;
 
-import io.lynse.http.auth.ApiKeys;
-import io.lynse.http.tls.Tls;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
@@ -95,11 +93,9 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     public static ReplicaHost start(
             HostSettings settings,
             MemberSettings memberSettings,
-            ApiKeys keys,
-            Tls tls,
+            Credentials credentials,
             Supplier<RequestMemory> memoryFactory) {
         requireFreePort(settings);
-        var credentials = new Credentials(keys, tls);
         HostDirectory directory = openDirectory(settings);
         MetadataOwner owner;
         try {

@@ -37,7 +37,8 @@ class ShardSettingsTest {
                                 null,
                                 Duration.ofSeconds(1),
                                 Duration.ofSeconds(30),
-                                Duration.ZERO));
+                                Duration.ZERO,
+                                ""));
         assertThat(settings.engine().kernels()).isTrue();
         assertThat(settings.engine().warmUp()).isTrue();
         assertThat(settings.engine().diskWatermarks()).isNull();

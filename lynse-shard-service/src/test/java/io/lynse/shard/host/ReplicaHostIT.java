@@ -439,7 +439,10 @@ class ReplicaHostIT {
                         2,
                         1);
         return ReplicaHost.start(
-                settings, memberSettings, ApiKeys.of(KEY), Tls.NONE, RequestMemory::unbounded);
+                settings,
+                memberSettings,
+                new Credentials(ApiKeys.of(KEY), Tls.NONE),
+                RequestMemory::unbounded);
     }
 
     /** Returns an image in which each of the members is alone in its group. */
