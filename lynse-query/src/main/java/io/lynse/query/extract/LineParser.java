@@ -7,6 +7,8 @@ import io.lynse.query.event.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 
 /** Applies the ingest rules to log lines: fields, built-in fields and time. Not thread-safe. */
@@ -17,9 +19,19 @@ public final class LineParser {
 
     private final TimestampParser timestamps;
 
-    /** Creates a parser for lines received at the given time, which completes BSD timestamps. */
+    /** Creates a parser that reads times without a zone as UTC. */
     public LineParser(long receiveNanos) {
-        timestamps = new TimestampParser(receiveNanos);
+        this(receiveNanos, ZoneOffset.UTC);
+    }
+
+    /**
+     * Creates a parser for the lines of one sender.
+     *
+     * @param receiveNanos the arrival time, which completes timestamps without a year
+     * @param zone the zone of times that have none
+     */
+    public LineParser(long receiveNanos, ZoneId zone) {
+        timestamps = new TimestampParser(receiveNanos, zone);
     }
 
     /**

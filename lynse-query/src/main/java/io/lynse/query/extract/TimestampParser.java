@@ -6,8 +6,11 @@ import static io.lynse.query.extract.EpochTimes.NONE;
 import io.lynse.query.event.ByteWords;
 
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.Month;
 import java.time.Year;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 
 /**
  * Parses the timestamp formats of log lines. Results are nanoseconds since the Unix epoch, or
@@ -22,6 +25,7 @@ final class TimestampParser {
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final String WEEKDAYS = "MonTueWedThuFriSatSun";
 
+    private final ZoneId zone;
     private final long nowSeconds;
     private final int currentYear;
     private byte[] text = new byte[0];
@@ -38,6 +42,11 @@ final class TimestampParser {
 
     /** Creates a parser that completes BSD timestamps with the year of {@code nowNanos}. */
     TimestampParser(long nowNanos) {
+        this(nowNanos, ZoneOffset.UTC);
+    }
+
+    TimestampParser(long nowNanos, ZoneId zone) {
+        this.zone = zone;
         nowSeconds = Math.floorDiv(nowNanos, NANOS_PER_SECOND);
         currentYear = LocalDate.ofEpochDay(Math.floorDiv(nowSeconds, SECONDS_PER_DAY)).getYear();
     }
@@ -128,8 +137,13 @@ final class TimestampParser {
         if (!skip('T')) expect(' ');
         int seconds = clock(2);
         int nanos = fraction();
+        int beforeZone = position;
         int zoneSeconds = zoneSeconds();
         long time = instant(year, month, day, seconds - zoneSeconds, nanos);
+        if (time != NONE && position == beforeZone && !skip('Z') && !zone.equals(ZoneOffset.UTC)) {
+            var local = LocalDateTime.of(year, month, day, 0, 0).plusSeconds(seconds);
+            return EpochTimes.of(local.atZone(zone).toEpochSecond(), nanos);
+        }
         if (time != NONE) {
             minuteHead = ByteWords.get(text, start);
             minuteTail = ByteWords.get(text, start + Long.BYTES);
