@@ -19,6 +19,9 @@ final class IngestBody extends InputStream {
     private static final List<String> DIGESTED_HEADERS =
             List.of("X-Index", "X-Host", "X-Source", "X-Source-Type");
 
+    /** These count only if present, so that other requests have the digest of release 0.2.0. */
+    private static final List<String> OPTION_HEADERS = List.of(IngestOptions.TIMEZONE_HEADER);
+
     private final InputStream in;
     private final @Nullable MessageDigest digest;
     private long received;
@@ -35,6 +38,10 @@ final class IngestBody extends InputStream {
         head.append('\n').append(Objects.toString(request.getQueryString(), "")).append('\n');
         for (String name : DIGESTED_HEADERS)
             head.append(Objects.toString(request.getHeader(name), "")).append('\n');
+        for (String name : OPTION_HEADERS) {
+            String value = request.getHeader(name);
+            if (value != null) head.append(name).append(": ").append(value).append('\n');
+        }
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(head.toString().getBytes(StandardCharsets.UTF_8));

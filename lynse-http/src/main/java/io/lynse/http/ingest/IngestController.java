@@ -11,6 +11,7 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 
 /** Serves the native ingest routes. */
 @Controller
@@ -63,7 +64,11 @@ final class IngestController {
         var json = new JsonOut(128).raw("{\"data\":{\"accepted\":").number(request.accepted());
         json.raw(",\"failed\":").number(request.failed()).raw("}");
         String failure = request.firstFailure();
-        if (failure != null) json.raw(",\"meta\":{\"first_failure\":").string(failure).raw("}");
+        var meta = new LinkedHashMap<String, Object>();
+        if (failure != null) meta.put("first_failure", failure);
+        if (request.withoutTimestamp() > 0)
+            meta.put("without_timestamp", request.withoutTimestamp());
+        if (!meta.isEmpty()) json.raw(",\"meta\":").object(meta);
         response.setContentType("application/json");
         json.raw("}").finish(response);
     }

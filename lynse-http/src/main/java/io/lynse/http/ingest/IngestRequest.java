@@ -16,6 +16,7 @@ import io.lynse.query.extract.EpochTimes;
 import io.lynse.query.extract.LineParser;
 
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +33,14 @@ import java.util.List;
  * thread-safe.
  */
 public final class IngestRequest {
+    private static final String WITHOUT_TIMESTAMP_HEADER = "X-Lynse-Without-Timestamp";
     private static final TextSlice DEFAULT_SOURCE = TextSlice.of("http");
     private static final TextSlice DEFAULT_SOURCE_TYPE = TextSlice.of("raw");
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int EVENTS_PER_YIELD = 4096;
 
     private final HttpServletRequest http;
+    private final HttpServletResponse response;
     private final LogBackend backend;
     private final int partitionCount;
     private final IngestMeters meters;
@@ -46,7 +49,7 @@ public final class IngestRequest {
     private final @Nullable IdempotencyKey key;
     private final IngestBody body;
     private final long arrivalMillis = System.currentTimeMillis();
-    private final LineParser parser = new LineParser(arrivalMillis * NANOS_PER_MILLI);
+    private final LineParser parser;
     private final LogEvent event = new LogEvent();
     private final List<PartBuilder> shards = new ArrayList<>();
     private int accepted;
@@ -58,16 +61,19 @@ public final class IngestRequest {
 
     IngestRequest(
             HttpServletRequest http,
+            HttpServletResponse response,
             LogBackend backend,
             int partitionCount,
             IngestMeters meters,
             Deadline deadline)
             throws IOException {
         this.http = http;
+        this.response = response;
         this.backend = backend;
         this.partitionCount = partitionCount;
         this.meters = meters;
         this.deadline = deadline;
+        parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, IngestOptions.zone(http));
         memory = BodyFilter.memory(http);
         key = IdempotencyHeader.key(http);
         body = new IngestBody(http, key != null);
@@ -104,16 +110,9 @@ public final class IngestRequest {
         return bytes;
     }
 
-    /** Adds one event for each line of the body. */
+    /** Adds the events of a body that consists of lines. */
     public void addLines(EventOrigin origin) throws IOException {
-        for (BodyScanner lines = scanText(); lines.nextLine(); ) {
-            TextSlice line = lines.piece();
-            if (line == null) {
-                fail(IngestLimits.LINE_TOO_LONG);
-            } else {
-                add(parser.parse(start(line)), origin);
-            }
-        }
+        new LineEvents(this, origin).read(scanText());
     }
 
     /** Starts an event with the given raw line. The caller sets its fields, and then adds it. */
@@ -162,6 +161,11 @@ public final class IngestRequest {
         return failed;
     }
 
+    /** Returns the number of accepted events that got the arrival time. */
+    public int withoutTimestamp() {
+        return withoutTimestamp;
+    }
+
     /** Returns why the first refused event was refused, or null if there is none. */
     public @Nullable String firstFailure() {
         return firstFailure;
@@ -175,6 +179,7 @@ public final class IngestRequest {
             var ingest = new LogBackend.Ingest(parts, arrivalMillis, key, body.finishDigest());
             backend.ingest(ingest, memory, deadline);
         }
+        response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp);
         meters.accepted().increment(accepted);
         meters.failed().increment(failed);
         meters.bytes().increment((double) rawBytes);

@@ -6,6 +6,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 
 import jakarta.servlet.http.HttpServletRequest;
 
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -32,10 +35,13 @@ public final class IngestService {
             meters.put(protocol, IngestMeters.register(registry, protocol));
     }
 
+    /** Starts the request that the calling thread serves, and reports in its response headers. */
     public IngestRequest begin(HttpServletRequest request, IngestProtocol protocol)
             throws IOException {
+        var exchange = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
         return new IngestRequest(
                 request,
+                Objects.requireNonNull(exchange.getResponse()),
                 backend.get(),
                 partitionCount,
                 Objects.requireNonNull(meters.get(protocol)),
