@@ -14,6 +14,9 @@ public final class EpochTimes {
     private static final int NUMBER_BYTES_MAX = 64;
     private static final int DIGITS_ALWAYS_LONG = 18;
 
+    private static final long YEAR_2000_SECONDS = 946_684_800;
+    private static final long SECONDS_AHEAD_MAX = 10L * 365 * 86_400;
+
     private EpochTimes() {}
 
     /**
@@ -57,6 +60,12 @@ public final class EpochTimes {
         if (seconds < Long.MIN_VALUE / NANOS_PER_SECOND
                 || seconds > (Long.MAX_VALUE - nanos) / NANOS_PER_SECOND) return NONE;
         return seconds * NANOS_PER_SECOND + nanos;
+    }
+
+    /** Returns whether the time lies between the year 2000 and ten years after now. */
+    static boolean isPlausible(long nanos, long nowSeconds) {
+        long seconds = nanos / NANOS_PER_SECOND;
+        return seconds >= YEAR_2000_SECONDS && seconds <= nowSeconds + SECONDS_AHEAD_MAX;
     }
 
     private static long floor(BigDecimal number) {

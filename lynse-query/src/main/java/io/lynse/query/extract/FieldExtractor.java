@@ -2,9 +2,10 @@ package io.lynse.query.extract;
 
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
+import io.lynse.query.event.ReadableText;
 
 /**
- * Extracts fields from text. Values are slices of the text wherever they are literal. If a name
+ * Extracts fields from text. Values are slices of the text wherever they are literal. ANSI escape sequences are removed. If a name
  * repeats, its last value that is not null wins. Fields beyond the limits are skipped.
  */
 public final class FieldExtractor {
@@ -17,8 +18,7 @@ public final class FieldExtractor {
     private FieldExtractor() {}
 
     /**
-     * Adds the members of a JSON object to an event that has no fields. All names are kept, also
-     * {@code index} and names that start with an underscore.
+     * Adds the members of a JSON object to an event that has no fields. All names are kept, also the reserved ones.
      *
      * @return false if the text is not one valid JSON object; the event then has no fields
      */
@@ -37,7 +37,12 @@ public final class FieldExtractor {
 
     /** Adds the {@code key=value} pairs of the text to the event, as strings. */
     public static void logfmt(byte[] bytes, int offset, int length, LogEvent event) {
-        KeyValueScanner.scan(bytes, offset, offset + length, event);
+        if (ReadableText.hasAnsi(bytes, offset, length)) {
+            byte[] visible = ReadableText.withoutAnsi(bytes, offset, length);
+            KeyValueScanner.scan(visible, 0, visible.length, event);
+        } else {
+            KeyValueScanner.scan(bytes, offset, offset + length, event);
+        }
     }
 
     /** Sets a field, unless it would exceed the event's field limit. */
@@ -45,6 +50,15 @@ public final class FieldExtractor {
             LogEvent event, String name, FieldType type, byte[] bytes, int offset, int length) {
         if (event.fieldCount() < FIELDS_MAX || event.find(name) != null)
             event.set(name, type, bytes, offset, length);
+    }
+
+    /** Copies the fields of {@code source} whose names the event does not have. */
+    static void putAbsent(LogEvent event, LogEvent source) {
+        for (int i = 0; i < source.fieldCount(); i++) {
+            LogEvent.Field field = source.field(i);
+            if (event.find(field.name()) == null)
+                put(event, field.name(), field.type(), field.bytes(), field.offset(), field.length());
+        }
     }
 
     /** Copies all fields of {@code source} to the event, within its field limit. */

@@ -2,6 +2,7 @@ package io.lynse.query.extract;
 
 import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.FieldType;
+import io.lynse.query.event.ReadableText;
 
 import java.nio.charset.StandardCharsets;
 
@@ -9,6 +10,9 @@ import java.nio.charset.StandardCharsets;
  * A validating pull parser for JSON (RFC 8259) in a byte array. The text of the last name or value
  * is a slice of the input, unless it has escapes. Every method throws {@link JsonSyntaxException}
  * on invalid input. Not thread-safe.
+ *
+ * <p>It accepts two deviations that loggers produce: {@code NaN}, {@code Infinity} and {@code
+ * -Infinity} as numbers, and unescaped control characters in strings.
  */
 public final class JsonCursor {
     /** The maximum nesting of objects and arrays. */
@@ -37,6 +41,9 @@ public final class JsonCursor {
     private byte[] text;
     private int textOffset;
     private int textLength;
+
+    /** False if the text is known to have no control character. */
+    private boolean mayHaveControls;
 
     public JsonCursor(byte[] input, int offset, int length) {
         this.input = input;
@@ -81,8 +88,8 @@ public final class JsonCursor {
 
     /**
      * Reads the next value into the text, and returns its type as a field. An object, an array or
-     * null is a string of its JSON text. An integer outside the range of a long is a double, and a
-     * number outside the range of a double is a string.
+     * null is a string of its JSON text. An integer outside the range of a long, and any
+     * other number that is not a finite double, is a string of its text.
      */
     public FieldType readValue() {
         Kind kind = peek();
@@ -136,6 +143,13 @@ public final class JsonCursor {
         return FieldNameCache.get(text, textOffset, textLength);
     }
 
+    /** Removes ANSI escape sequences from the text of a name or a string. */
+    void removeAnsi() {
+        if (!mayHaveControls || !ReadableText.hasAnsi(text, textOffset, textLength)) return;
+        byte[] visible = ReadableText.withoutAnsi(text, textOffset, textLength);
+        setText(visible, 0, visible.length);
+    }
+
     private void begin(char bracket) {
         expect(bracket);
         if (++depth > DEPTH_MAX)
@@ -183,6 +197,10 @@ public final class JsonCursor {
     private FieldType skipNumber() {
         int from = position;
         boolean negative = skip('-');
+        if (position < end && (input[position] == 'N' || input[position] == 'I')) {
+            skipLiteral(input[position] == 'N' && !negative ? "NaN" : "Infinity");
+            return FieldType.STRING;
+        }
         if (!skip('0')) skipDigits();
         int integerEnd = position;
         if (skip('.')) skipDigits();
@@ -195,7 +213,8 @@ public final class JsonCursor {
         if (position == integerEnd) {
             // Negative zero has no long that prints the same.
             if (negative && input[from + 1] == '0') return FieldType.DOUBLE;
-            if (length <= DIGITS_ALWAYS_LONG || isLong(from, length)) return FieldType.LONG;
+            boolean fits = length <= DIGITS_ALWAYS_LONG || isLong(from, length);
+            return fits ? FieldType.LONG : FieldType.STRING;
         }
         boolean finite =
                 (!exponent && length <= DIGITS_ALWAYS_FINITE)
@@ -244,7 +263,7 @@ public final class JsonCursor {
         readStringByBytes();
     }
 
-    /** Reads a string that has an escape, is invalid, or ends in the last bytes of the array. */
+    /** Reads a string that has an escape or a control character, or ends in the last bytes of the array. */
     private void readStringByBytes() {
         byte[] bytes = input;
         int from = position;
@@ -258,13 +277,11 @@ public final class JsonCursor {
                     setText(bytes, from, i - from);
                 }
                 position = i + 1;
+                mayHaveControls = true;
                 return;
             } else if (next == '\\') {
                 escaped = true;
                 i++;
-            } else if (next < ' ') {
-                position = i;
-                throw expected("an escape instead of a control character");
             }
         }
         throw expected("a string with a closing quote");
@@ -328,6 +345,7 @@ public final class JsonCursor {
         text = bytes;
         textOffset = offset;
         textLength = length;
+        mayHaveControls = false;
     }
 
     private JsonSyntaxException expected(String what) {

@@ -19,6 +19,7 @@ final class JsonFlattener {
     /** Reads an object whose members are named by the first {@code prefix} bytes of the path. */
     void readObject(int prefix) {
         for (json.beginObject(); json.nextMember(); ) {
+            json.removeAnsi();
             int length = prefix + json.textLength();
             JsonCursor.Kind kind = json.peek();
             if (kind == JsonCursor.Kind.NULL
@@ -34,6 +35,7 @@ final class JsonFlattener {
                                 ? json.name()
                                 : FieldNameCache.get(appendName(prefix), 0, length);
                 FieldType type = json.readValue();
+                json.removeAnsi();
                 FieldExtractor.put(
                         event, name, type, json.textBytes(), json.textOffset(), json.textLength());
             }

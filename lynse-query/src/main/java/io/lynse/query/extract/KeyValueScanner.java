@@ -1,5 +1,6 @@
 package io.lynse.query.extract;
 
+import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
 
@@ -7,10 +8,11 @@ import io.lynse.query.event.LogEvent;
 final class KeyValueScanner {
     private static final String WHITESPACE = " \t\n\r\f\013";
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    private static final boolean[] KEY_START = setOf(LETTERS);
-    private static final boolean[] KEY_PART = setOf(LETTERS + "0123456789_.");
+    private static final boolean[] KEY_START = setOf(LETTERS + "_@");
+    private static final boolean[] KEY_PART = setOf(LETTERS + "0123456789_.-");
     private static final boolean[] BEFORE_KEY = setOf(WHITESPACE + ",;|'([{");
     private static final boolean[] AFTER_VALUE = setOf(WHITESPACE + ",;|'\")]}");
+    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     private KeyValueScanner() {}
 
@@ -18,10 +20,8 @@ final class KeyValueScanner {
         int consumed = start;
         for (int equals = start; equals < end; equals++) {
             if (line[equals] != '=') continue;
-            int key = equals;
-            while (key > consumed && KEY_PART[line[key - 1] & 0xFF]) key--;
-            if (!KEY_START[line[key] & 0xFF] || (key > start && !BEFORE_KEY[line[key - 1] & 0xFF]))
-                continue;
+            int key = keyStart(line, consumed, equals);
+            if (!KEY_START[line[key] & 0xFF] || !mayPrecedeKey(line, start, key)) continue;
             int value = equals + 1;
             boolean quoted = value < end && line[value] == '"';
             if (quoted) value++;
@@ -39,6 +39,28 @@ final class KeyValueScanner {
             consumed = valueEnd;
             equals = valueEnd;
         }
+    }
+
+    /** Returns the key whose value starts at the position, or an empty string. */
+    static String keyBefore(byte[] line, int start, int value) {
+        int equals = value > start && line[value - 1] == '"' ? value - 2 : value - 1;
+        if (equals <= start || line[equals] != '=') return "";
+        int key = keyStart(line, start, equals);
+        return FieldNameCache.get(line, key, equals - key);
+    }
+
+    private static int keyStart(byte[] line, int start, int equals) {
+        int key = equals;
+        while (key > start && KEY_PART[line[key - 1] & 0xFF]) key--;
+        return key > start && key < equals && line[key - 1] == '@' ? key - 1 : key;
+    }
+
+    /** A message of RFC 5424 can start with a byte order mark. */
+    private static boolean mayPrecedeKey(byte[] line, int start, int key) {
+        return key == start
+                || BEFORE_KEY[line[key - 1] & 0xFF]
+                || (key - start >= BYTE_ORDER_MARK.length
+                        && ByteWords.equal(line, key - BYTE_ORDER_MARK.length, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length));
     }
 
     private static int unquotedEnd(byte[] line, int from, int end) {

@@ -2,8 +2,10 @@ package io.lynse.query.extract;
 
 import static io.lynse.query.extract.EpochTimes.NONE;
 
+import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
+import io.lynse.query.event.ReadableText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +13,31 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 
-/** Applies the ingest rules to log lines: fields, built-in fields and time. Not thread-safe. */
+/**
+ * Applies the ingest rules to log lines: fields, built-in fields and time.
+ *
+ * <p>A line can contain another one: a runtime or a shipper puts it in a JSON member, and syslog
+ * puts it after a header. The inner line gets the same rules, and adds the fields whose names are
+ * still free. The nesting is limited, so the cost is linear in the length. Not thread-safe.
+ */
 public final class LineParser {
-    /** The JSON members that can give the time, best first. */
-    private static final List<String> TIME_MEMBERS =
-            List.of("_time", "_timestamp", "timestamp", "@timestamp", "time", "ts", "datetime");
+    private static final int NESTING_MAX = 4;
+    private static final String LOG = "log";
+    private static final String LINE = "line";
+    private static final List<String> MESSAGE_NAMES =
+            List.of("message", "msg", "MESSAGE", "short_message");
 
     private final TimestampParser timestamps;
+    private final LineTimes lineTimes;
+    private final FieldTimes fieldTimes;
+    private final LineHeader header = new LineHeader();
+    private final @Nullable LogEvent[] innerEvents = new LogEvent[NESTING_MAX];
+
+    /** Whether the last time is the line's own timestamp and names its zone. */
+    private boolean certain;
+
+    /** Whether the last line has its own timestamp, which does not identify a day. */
+    private boolean unreadable;
 
     /** Creates a parser that reads times without a zone as UTC. */
     public LineParser(long receiveNanos) {
@@ -31,7 +51,10 @@ public final class LineParser {
      * @param zone the zone of times that have none
      */
     public LineParser(long receiveNanos, ZoneId zone) {
-        timestamps = new TimestampParser(receiveNanos, zone);
+        var clock = new SenderClock(receiveNanos, zone);
+        timestamps = new TimestampParser(clock);
+        lineTimes = new LineTimes(timestamps, clock);
+        fieldTimes = new FieldTimes(timestamps, clock);
     }
 
     /**
@@ -40,14 +63,7 @@ public final class LineParser {
      * @return the time in the line, or {@link EpochTimes#NONE}
      */
     public long parse(LogEvent event) {
-        byte[] line = event.rawBytes();
-        int offset = event.rawOffset();
-        int length = event.rawLength();
-        if (FieldExtractor.json(line, offset, length, event)) return finishDocument(event);
-        FieldExtractor.logfmt(line, offset, length, event);
-        assignBuiltIns(event);
-        assignSyslogHost(event);
-        return timestamps.find(line, offset, length);
+        return read(event, 0);
     }
 
     /**
@@ -56,70 +72,220 @@ public final class LineParser {
      * @return the time in a member or else in the raw line, or {@link EpochTimes#NONE}
      */
     public long finishDocument(LogEvent event) {
-        long time = NONE;
-        for (int i = 0; i < TIME_MEMBERS.size() && time == NONE; i++) {
-            LogEvent.Field member = event.find(TIME_MEMBERS.get(i));
-            if (member != null) time = parseTime(member.bytes(), member.offset(), member.length());
-        }
-        assignBuiltIns(event);
-        return time != NONE
-                ? time
-                : timestamps.find(event.rawBytes(), event.rawOffset(), event.rawLength());
+        return readDocument(event, 0);
+    }
+
+    /**
+     * Returns whether the last line without a time has a timestamp that does not identify a day,
+     * such as {@code 09:15:02} or {@code 03/04/26 09:15:02}. Such a line starts a new record.
+     */
+    public boolean hadUnreadableTimestamp() {
+        return unreadable;
     }
 
     /**
      * Parses a value that is a timestamp or an epoch number, or returns {@link EpochTimes#NONE}.
      */
     public long parseTime(byte[] bytes, int offset, int length) {
-        long time = timestamps.parsePrefix(bytes, offset, length);
+        long time = timestamps.parseLeading(bytes, offset, offset + length);
         return time != NONE ? time : EpochTimes.parse(bytes, offset, length);
     }
 
     /**
-     * Moves {@code host}, {@code host.name}, {@code source} and {@code sourcetype} to the built-in
-     * fields, and removes {@code index} and names that start with an underscore.
+     * Fills {@code host}, {@code _source} and {@code _sourcetype} from the extracted fields,
+     * renames {@code index} to {@code extracted_index}, and removes the other reserved names.
      */
     public static void assignBuiltIns(LogEvent event) {
-        event.removeIf(LineParser::isReserved);
-        LogEvent.Field host = event.find(LogEvent.HOST);
-        setString(event, LogEvent.HOST, host != null ? host : event.find("host.name"));
-        moveString(event, "source", LogEvent.SOURCE);
-        moveString(event, "sourcetype", LogEvent.SOURCE_TYPE);
+        BuiltInFields.assign(event);
     }
 
-    private static void moveString(LogEvent event, String from, String to) {
-        if (setString(event, to, event.find(from)))
-            event.removeIf(field -> field.name().equals(from));
+    private long read(LogEvent event, int depth) {
+        byte[] text = event.rawBytes();
+        int offset = event.rawOffset();
+        int length = event.rawLength();
+        if (FieldExtractor.json(text, offset, length, event)) return readDocument(event, depth);
+        if (!ReadableText.hasAnsi(text, offset, length))
+            return readText(event, text, offset, offset + length, depth);
+        byte[] visible = ReadableText.withoutAnsi(text, offset, length);
+        return FieldExtractor.json(visible, 0, visible.length, event)
+                ? readDocument(event, depth)
+                : readText(event, visible, 0, visible.length, depth);
     }
 
-    private static boolean isReserved(LogEvent.Field field) {
-        String name = field.name();
-        if (name.startsWith("_") || name.equals(LogEvent.INDEX)) return true;
-        return field.length() == 0
-                && (name.equals(LogEvent.HOST)
-                        || name.equals("source")
-                        || name.equals("sourcetype"));
+    private long readText(LogEvent event, byte[] text, int from, int to, int depth) {
+        while (from < to && isBlank(text[from])) from++;
+        while (to > from && isBlank(text[to - 1])) to--;
+        LogEvent object = trailingObject(text, from, to, depth);
+        int end = object == null ? to : object.rawOffset();
+        KeyValueScanner.scan(text, from, end, event);
+        long time = timeOfText(event, text, header.skipPriority(text, from, end), end);
+        BuiltInFields.assign(event);
+        header.assignFields(event, lineTimes.leadingShape(), lineTimes.leadingEnd());
+        if (object == null) return time;
+        boolean wasCertain = certain;
+        boolean wasUnreadable = unreadable;
+        long innerTime = readDocument(object, depth + 1);
+        FieldExtractor.putAbsent(event, object);
+        if (time == NONE && (certain || !wasUnreadable)) return innerTime;
+        certain = wasCertain;
+        unreadable = wasUnreadable;
+        return time;
     }
 
-    private static boolean setString(LogEvent event, String name, LogEvent.@Nullable Field value) {
-        if (value == null || value.length() == 0) return false;
-        event.set(name, FieldType.STRING, value.bytes(), value.offset(), value.length());
-        return true;
+    /** A timestamp before the first pair is the line's own. Otherwise a key names the time. */
+    private long timeOfText(LogEvent event, byte[] text, int from, int to) {
+        long time = lineTimes.find(text, from, to);
+        int start = lineTimes.start();
+        boolean own =
+                time != NONE
+                        && (lineTimes.isLeading()
+                                || FieldTimes.isTimeName(
+                                        KeyValueScanner.keyBefore(text, from, start)));
+        boolean beforePairs = !own && time != NONE && !contains(text, from, start, '=');
+        unreadable = lineTimes.isUnreadable();
+        certain =
+                (own || (beforePairs && start > from && text[start - 1] == '['))
+                        && lineTimes.hasZone();
+        if (own || beforePairs) return time;
+        long named = fieldTimes.ofNamedField(event);
+        if (named == NONE) {
+            unreadable |= fieldTimes.isUnreadable();
+            return unreadable ? NONE : time;
+        }
+        certain = fieldTimes.hasZone();
+        return named;
     }
 
-    private void assignSyslogHost(LogEvent event) {
-        byte[] line = event.rawBytes();
-        int end = event.rawOffset() + event.rawLength();
-        int from = timestamps.bsdEnd(line, event.rawOffset(), event.rawLength());
-        if (from < 0) return;
-        while (from < end && !isSpace(line[from])) from++; // a fraction or a colon
-        while (from < end && isSpace(line[from])) from++;
-        int to = from;
-        while (to < end && !isSpace(line[to])) to++;
-        if (to > from) event.set(LogEvent.HOST, FieldType.STRING, line, from, to - from);
+    /** Extracts the JSON object that ends the text, unless it is the value of a pair. */
+    private @Nullable LogEvent trailingObject(byte[] text, int from, int to, int depth) {
+        if (depth == NESTING_MAX || to == from || text[to - 1] != '}') return null;
+        for (int at = from; at < to - 1; at++) {
+            if (text[at] != '{' || text[at + 1] != '"') continue;
+            if (at == from || text[at - 1] == '=') return null;
+            LogEvent object = innerEvent(depth).reset(text, at, to - at);
+            return FieldExtractor.json(text, at, to - at, object) ? object : null;
+        }
+        return null;
     }
 
-    private static boolean isSpace(byte character) {
-        return character == ' ' || (character >= '\t' && character <= '\r');
+    private long readDocument(LogEvent event, int depth) {
+        long time = fieldTimes.ofNamedField(event);
+        boolean isCertain = time != NONE && fieldTimes.hasZone();
+        long early = time != NONE || fieldTimes.isUnreadable() ? NONE : fieldTimes.ofEarlyField(event);
+        boolean isUnreadable = time == NONE && fieldTimes.isUnreadable();
+        boolean fromSplunkDriver = isContainerStream(event.find("source"));
+        BuiltInFields.assign(event);
+        LogEvent inner = depth == NESTING_MAX ? null : wrappedLine(event, fromSplunkDriver, depth);
+        // A shipper's time is when it read the line, and a runtime's is when the line was written.
+        boolean mayBeReadTime =
+                inner != null && !isContainerStream(event.find("stream"));
+        if (inner == null && depth < NESTING_MAX) inner = message(event, time == NONE, depth);
+        if (inner != null) {
+            long innerTime =
+                    inner.fieldCount() > 0 ? readDocument(inner, depth + 1) : read(inner, depth + 1);
+            FieldExtractor.putAbsent(event, inner);
+            if (innerTime != NONE && certain && (time == NONE || mayBeReadTime)) return innerTime;
+            if (early == NONE && !isUnreadable) early = innerTime;
+            isUnreadable |= unreadable;
+        }
+        certain = isCertain;
+        unreadable = isUnreadable;
+        if (time != NONE) return time;
+        return early != NONE || isUnreadable ? early : dateInDocument(event);
+    }
+
+    /** Returns the line that a runtime or Fluent Bit has wrapped. An object has its fields. */
+    private @Nullable LogEvent wrappedLine(LogEvent event, boolean fromSplunkDriver, int depth) {
+        LogEvent.Field line = event.find(fromSplunkDriver ? LINE : LOG);
+        if (line != null) return innerLine(event, line, depth);
+        if (!fromSplunkDriver) return null;
+        LogEvent object = innerEvent(depth).reset("");
+        for (int i = 0; i < event.fieldCount(); i++) {
+            LogEvent.Field field = event.field(i);
+            if (!field.name().startsWith(LINE + ".")) continue;
+            String name = field.name().substring(LINE.length() + 1);
+            if (!name.isEmpty())
+                object.set(name, field.type(), field.bytes(), field.offset(), field.length());
+        }
+        return object.fieldCount() > 0 ? object : null;
+    }
+
+    /** Returns the event's message, unless it cannot add anything, like most messages. */
+    private @Nullable LogEvent message(LogEvent event, boolean needsTime, int depth) {
+        for (int i = 0; i < MESSAGE_NAMES.size(); i++) {
+            LogEvent.Field message = event.find(MESSAGE_NAMES.get(i));
+            if (message == null) continue;
+            byte[] text = message.bytes();
+            int from = message.offset();
+            boolean isUseful =
+needsTime || hasFieldMarks(text, from, from + message.length())
+ || (event.find(LogEvent.HOST) == null && LineHeader.mayStart(text, from, message.length()));
+            return isUseful ? innerLine(event, message, depth) : null;
+        }
+        return null;
+    }
+
+    private @Nullable LogEvent innerLine(LogEvent event, LogEvent.Field field, int depth) {
+        if (field.type() != FieldType.STRING) return null;
+        // The JSON parser has removed real escape sequences, but not rsyslog's spelling of them.
+        if (ReadableText.hasAnsi(field.bytes(), field.offset(), field.length())) {
+            byte[] visible = ReadableText.withoutAnsi(field.bytes(), field.offset(), field.length());
+            event.set(field.name(), FieldType.STRING, visible, 0, visible.length);
+        }
+        return innerEvent(depth).reset(field.bytes(), field.offset(), field.length());
+    }
+
+    /** Searches the start of a document. Escapes can hide a date in its raw line. */
+    private long dateInDocument(LogEvent event) {
+        for (int i = 0, count = FieldTimes.earlyFieldCount(event); i < count; i++) {
+            LogEvent.Field field = event.field(i);
+            if (event.offsetInRaw(field) >= 0) continue;
+            long time = lineTimes.find(field.bytes(), field.offset(), field.offset() + field.length());
+            if (time != NONE) return time;
+        }
+        int from = event.rawOffset();
+        return lineTimes.find(event.rawBytes(), from, from + event.rawLength());
+    }
+
+    private LogEvent innerEvent(int depth) {
+        LogEvent event = innerEvents[depth];
+        if (event == null) {
+            event = new LogEvent();
+            innerEvents[depth] = event;
+        }
+        return event;
+    }
+
+    private static boolean isContainerStream(LogEvent.@Nullable Field field) {
+        if (field == null || field.length() != "stdout".length()) return false;
+        String value = FieldNameCache.get(field.bytes(), field.offset(), field.length());
+        return value.equals("stdout") || value.equals("stderr");
+    }
+
+    /** Returns whether the text can have a pair, an object or rsyslog's escape sequence. */
+    private static boolean hasFieldMarks(byte[] text, int from, int to) {
+        int at = from;
+        for (; at < to && at <= text.length - Long.BYTES; at += Long.BYTES) {
+            long word = ByteWords.get(text, at);
+            long marks =
+                    ByteWords.markEqual(word, '=')
+                            | ByteWords.markEqual(word, '{')
+                            | ByteWords.markEqual(word, '#');
+            if (marks != 0) return at + ByteWords.firstMarked(marks) < to;
+        }
+        return contains(text, at, to, '=')
+                || contains(text, at, to, '{')
+                || contains(text, at, to, '#');
+    }
+
+    private static boolean contains(byte[] text, int from, int to, char wanted) {
+        for (int at = from; at < to; at++) {
+            if (text[at] == wanted) return true;
+        }
+        return false;
+    }
+
+    private static boolean isBlank(byte character) {
+        return character >= 0 && character <= ' ';
     }
 }

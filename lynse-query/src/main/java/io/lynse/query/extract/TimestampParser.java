@@ -2,318 +2,421 @@ package io.lynse.query.extract;
 
 import static io.lynse.query.extract.EpochTimes.NANOS_PER_SECOND;
 import static io.lynse.query.extract.EpochTimes.NONE;
+import static io.lynse.query.extract.SenderClock.SECONDS_PER_DAY;
+import static io.lynse.query.extract.TextCursor.isDigit;
+import static io.lynse.query.extract.TextCursor.isUpperCase;
 
 import io.lynse.query.event.ByteWords;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.Month;
 import java.time.Year;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 
 /**
- * Parses the timestamp formats of log lines. Results are nanoseconds since the Unix epoch, or
- * {@link EpochTimes#NONE}. A time without a zone is in UTC. Not thread-safe.
+ * Reads one timestamp at a given position. Results are nanoseconds since the Unix epoch, or {@link
+ * EpochTimes#NONE}. The accessors describe the last timestamp. Not thread-safe.
  */
 final class TimestampParser {
-    private static final int SEARCHED_CHARACTERS = 128;
-    private static final int SECONDS_PER_DAY = 86_400;
+    /** What the text at the position is. */
+    enum Shape {
+        /** The text is not a timestamp. */
+        ABSENT,
+        /** The text has the form of a timestamp. The date may not exist. */
+        DATED,
+        /** Like {@link #DATED}, in the form {@code Jun 14 15:16:01}. */
+        BSD,
+        /** The text is a timestamp whose day, month and year cannot be identified. */
+        AMBIGUOUS
+    }
+
     private static final int FRACTION_DIGITS_MAX = 9;
-    private static final int ZONE_HOURS_MAX = 23;
     private static final int ISO_MINUTE_BYTES = "2015-10-18T18:01".length();
-    private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
-    private static final String WEEKDAYS = "MonTueWedThuFriSatSun";
+    private static final int NO_YEAR = -1;
+    private static final int EPOCH_YEAR = 1970;
+    private static final List<String> MONTHS =
+            List.of(
+                    ("january february march april may june july august september october"
+                                    + " november december")
+                            .split(" "));
+    private static final List<String> WEEKDAYS =
+            List.of("monday tuesday wednesday thursday friday saturday sunday".split(" "));
 
-    private final ZoneId zone;
-    private final long nowSeconds;
-    private final int currentYear;
-    private byte[] text = new byte[0];
-    private int end;
-    private int position;
+    /** U+202F in UTF-8. Current Java, .NET and Node.js write it before AM and PM. */
+    private static final String NARROW_SPACE = "\342\200\257";
 
-    /** Set when the text deviates from the format that is being read. */
-    private boolean mismatch;
+    private static final String NO_BREAK_SPACE = "\302\240";
 
-    // The first 16 bytes of the last ISO timestamp, and the start of that minute if read as UTC.
+    private final TextCursor in = new TextCursor();
+    private final SenderClock clock;
+    private final ZoneReader zones;
+
+    private boolean leading;
+    private Shape shape = Shape.ABSENT;
+    private int secondOfDay;
+    private int nanos;
+    private @Nullable ZoneId zone;
+
+    // The first 16 bytes of the last ISO timestamp, and the day and the minute that they stand for.
     private long minuteHead;
     private long minuteTail;
-    private long minuteSeconds = NONE;
+    private long minuteEpochDay;
+    private int minuteOfDay = -1;
 
-    /** Creates a parser that completes BSD timestamps with the year of {@code nowNanos}. */
-    TimestampParser(long nowNanos) {
-        this(nowNanos, ZoneOffset.UTC);
-    }
-
-    TimestampParser(long nowNanos, ZoneId zone) {
-        this.zone = zone;
-        nowSeconds = Math.floorDiv(nowNanos, NANOS_PER_SECOND);
-        currentYear = LocalDate.ofEpochDay(Math.floorDiv(nowSeconds, SECONDS_PER_DAY)).getYear();
-    }
-
-    /** Returns the leftmost valid timestamp that starts in the first 128 characters. */
-    long find(byte[] bytes, int offset, int length) {
-        boolean inWord = false;
-        int characters = 0;
-        for (int i = offset; i < offset + length && characters < SEARCHED_CHARACTERS; i++) {
-            byte next = bytes[i];
-            if ((next & 0xC0) != 0x80) characters++;
-            boolean alphanumeric = isDigit(next) || ((next | 0x20) >= 'a' && (next | 0x20) <= 'z');
-            if (alphanumeric && !inWord) {
-                long time = parsePrefix(bytes, i, offset + length - i);
-                if (time != NONE) return time;
-            }
-            inWord = alphanumeric;
-        }
-        return NONE;
-    }
-
-    /** Returns the timestamp at the start of the text. */
-    long parsePrefix(byte[] bytes, int offset, int length) {
-        begin(bytes, offset, length);
-        long time = isoInKnownMinute();
-        return time != NONE ? time : anyFormat();
+    TimestampParser(SenderClock clock) {
+        this.clock = clock;
+        zones = new ZoneReader(in, clock.zone());
     }
 
     /**
-     * Reads an ISO timestamp in UTC that has the date, the hour and the minute of the previous one.
-     * Returns {@link EpochTimes#NONE} for any other text, and then leaves the position unchanged.
+     * Reads the timestamp that starts a line or a value. Some forms are accepted only there,
+     * because they are too common inside messages.
      */
-    private long isoInKnownMinute() {
-        int at = position + ISO_MINUTE_BYTES;
-        if (minuteSeconds == NONE
-                || end - at < 4
-                || ByteWords.get(text, position) != minuteHead
-                || ByteWords.get(text, position + Long.BYTES) != minuteTail
-                || text[at] != ':'
-                || !isDigit(text[at + 1])
-                || text[at + 1] > '5'
-                || !isDigit(text[at + 2])) return NONE;
-        int seconds = (text[at + 1] - '0') * 10 + (text[at + 2] - '0');
-        at += 3;
-        int nanos = 0;
-        if (text[at] == '.' || text[at] == ',') {
-            int unit = (int) NANOS_PER_SECOND;
-            for (at++; at < end && isDigit(text[at]) && unit > 1; at++) {
-                unit /= 10;
-                nanos += (text[at] - '0') * unit;
-            }
-        }
-        boolean hasMore = at < end && (isDigit(text[at]) || text[at] == '+' || text[at] == '-');
-        return hasMore ? NONE : EpochTimes.of(minuteSeconds + seconds, nanos);
+    long parseLeading(byte[] bytes, int from, int to) {
+        return parse(bytes, from, to, true);
     }
 
-    private long anyFormat() {
-        int digits = digitsAhead();
-        return switch (digits) {
-            case 0 -> name(WEEKDAYS) > 0 ? ctime() : bsd();
-            case 2 -> commonLogFormat();
-            case 4 -> iso();
-            case 8 -> compact();
-            case 10 -> epochAndDate();
-            default -> NONE;
-        };
+    /** Reads a timestamp that starts at a word inside a line. */
+    long parseInside(byte[] bytes, int from, int to) {
+        return parse(bytes, from, to, false);
     }
 
-    /**
-     * Returns the position after the BSD timestamp at the start of the text, or -1. The result does
-     * not depend on the current year, because it decides an event's shard.
-     */
-    int bsdEnd(byte[] bytes, int offset, int length) {
-        begin(bytes, offset, length);
-        int month = name(MONTHS);
-        if (month == 0) return -1;
-        int day = paddedDay();
-        clock(2);
-        return mismatch || day < 1 || day > Month.of(month).maxLength() ? -1 : position;
+    Shape shape() {
+        return shape;
     }
 
-    /** Reads {@code 2015-10-18 18:01:47,978+02:00}. */
-    private long iso() {
-        int start = position;
-        int year = number(4, 4);
-        int month = numberAfter('-', 2, 2);
-        int day = numberAfter('-', 2, 2);
-        if (!skip('T')) expect(' ');
-        int seconds = clock(2);
-        int nanos = fraction();
-        int beforeZone = position;
-        int zoneSeconds = zoneSeconds();
-        long time = instant(year, month, day, seconds - zoneSeconds, nanos);
-        if (time != NONE && position == beforeZone && !skip('Z') && !zone.equals(ZoneOffset.UTC)) {
-            var local = LocalDateTime.of(year, month, day, 0, 0).plusSeconds(seconds);
-            return EpochTimes.of(local.atZone(zone).toEpochSecond(), nanos);
+    /** Returns the position after the timestamp, unless it is {@link Shape#ABSENT}. */
+    int end() {
+        return in.position;
+    }
+
+    /** Returns whether the timestamp names its zone. */
+    boolean hasZone() {
+        return zone != null;
+    }
+
+    private long parse(byte[] bytes, int from, int to, boolean isLeading) {
+        in.begin(bytes, from, to);
+        leading = isLeading;
+        shape = Shape.DATED;
+        if (startsWithKnownMinute()) {
+            secondOfDay = minuteOfDay * 60 + in.number(2, 2);
+            fraction();
+            meridiemAndZone();
+            return instant(minuteEpochDay);
         }
-        if (time != NONE) {
-            minuteHead = ByteWords.get(text, start);
-            minuteTail = ByteWords.get(text, start + Long.BYTES);
-            minuteSeconds = Math.floorDiv(time, NANOS_PER_SECOND) + zoneSeconds - seconds % 60;
-        }
+        zone = null;
+        nanos = 0;
+        long time = anyFormat();
+        if (in.mismatch) shape = Shape.ABSENT;
         return time;
     }
 
-    /** Reads {@code 10/Feb/2026:08:12:03 +0000}. */
-    private long commonLogFormat() {
-        int day = number(2, 2);
-        if (!skip('/')) return NONE;
-        int month = name(MONTHS);
-        int year = numberAfter('/', 4, 4);
-        expect(':');
-        int seconds = clock(2);
-        return instant(year, month, day, seconds - (skip(' ') ? zoneSeconds() : 0), 0);
+    /** The fast path: skips a date, hour and minute that the previous ISO timestamp also had. */
+    private boolean startsWithKnownMinute() {
+        if (minuteOfDay < 0
+                || in.peek(ISO_MINUTE_BYTES) != ':'
+                || ByteWords.get(in.text, in.position) != minuteHead
+                || ByteWords.get(in.text, in.position + Long.BYTES) != minuteTail) return false;
+        byte tens = in.peek(ISO_MINUTE_BYTES + 1);
+        if (tens < '0'
+                || tens > '5'
+                || !isDigit(in.peek(ISO_MINUTE_BYTES + 2))
+                || isDigit(in.peek(ISO_MINUTE_BYTES + 3))) return false;
+        in.position += ISO_MINUTE_BYTES + 1;
+        return true;
     }
 
-    /** Reads {@code Dec 04 04:47:44.5 2005} after the weekday. */
-    private long ctime() {
-        expect(' ');
-        int month = name(MONTHS);
-        int day = paddedDay();
-        int seconds = clock(2);
-        int nanos = fraction();
-        return instant(numberAfter(' ', 4, 4), month, day, seconds, nanos);
+    private long anyFormat() {
+        if (isUpperCase(in.peek(0)) && isDigit(in.peek(1))) return glog();
+        boolean hasWeekday = in.name(WEEKDAYS) > 0;
+        if (hasWeekday) {
+            in.skip(',');
+            in.expectPadding();
+        }
+        int digits = in.digitsAhead();
+        return switch (digits) {
+            case 0 -> monthFirst(hasWeekday);
+            case 1, 2 -> isUpperCase(in.peek(digits + 1)) ? dayFirst() : numeric();
+            case 4 -> yearFirst();
+            case 8 -> compact();
+            case 10 -> epochAndDate();
+            default -> absent();
+        };
     }
 
-    /** Reads {@code Jun 14 15:16:01}. */
-    private long bsd() {
-        int month = name(MONTHS);
-        if (month == 0) return NONE;
-        int day = paddedDay();
-        int seconds = clock(2);
-        long time = instant(currentYear, month, day, seconds, 0);
-        boolean plausible = time != NONE && time / NANOS_PER_SECOND <= nowSeconds + SECONDS_PER_DAY;
-        return plausible ? time : instant(currentYear - 1, month, day, seconds, 0);
+    /** Reads {@code 2015-10-18T18:01:47,978+02:00}, {@code 2015/10/18 - 8:01:47} and the like. */
+    private long yearFirst() {
+        int start = in.position;
+        int year = in.number(4, 4);
+        char separator = (char) in.peek(0);
+        if ("-/. ".indexOf(separator) < 0) return absent();
+        in.position++;
+        int month = in.name(MONTHS);
+        if (separator == ' ' && (month == 0 || !isPastYear(year))) return absent();
+        if (month == 0) month = in.number(1, 2);
+        in.expect(separator);
+        in.skip(' ');
+        int day = in.number(1, 2);
+        boolean underscore = leading && in.skip('_');
+        if (!underscore && !in.skip('T') && !in.skip('t')) beforeClock();
+        int clockStart = in.position;
+        clock(2);
+        if (!in.mismatch
+                && !underscore
+                && clockStart + "18:01".length() == start + ISO_MINUTE_BYTES
+                && in.text[clockStart + 2] == ':'
+                && exists(year, month, day)) {
+            minuteHead = ByteWords.get(in.text, start);
+            minuteTail = ByteWords.get(in.text, start + Long.BYTES);
+            minuteEpochDay = LocalDate.of(year, month, day).toEpochDay();
+            minuteOfDay = secondOfDay / 60;
+        }
+        meridiemAndZone();
+        return instant(year, month, day);
     }
 
-    /** Reads {@code 20171224-1:2:35:89}. */
+    /** Reads {@code 10/Feb/2026:08:12:03 +0000}, {@code 10 Feb 08:12:03.120} and the like. */
+    private long dayFirst() {
+        int day = in.number(1, 2);
+        char separator = (char) in.peek(0);
+        in.position++;
+        int month = in.name(MONTHS);
+        if (month == 0 || "-/ ".indexOf(separator) < 0) return absent();
+        in.expect(separator);
+        int year = NO_YEAR;
+        if (separator != ' ' || in.digitsAhead() == 4) {
+            year = in.number(4, 4);
+            if (!in.skip("::") && !in.skip(':')) beforeClock();
+        }
+        clock(2);
+        meridiemAndZone();
+        return instant(year, month, day);
+    }
+
+    /** Reads {@code Mar 4, 2026 9:15:02 AM}, {@code Mar 4 09:15:02 CET 2026} and BSD syslog. */
+    private long monthFirst(boolean hasWeekday) {
+        int month = in.name(MONTHS);
+        if (month == 0) return absent();
+        in.expectPadding();
+        int day = in.number(1, 2);
+        in.skip(',');
+        in.expectPadding();
+        if (in.digitsAhead() == 4) {
+            int year = in.number(4, 4);
+            beforeClock();
+            clock(2);
+            meridiemAndZone();
+            return instant(year, month, day);
+        }
+        clock(2);
+        if (in.mismatch) return NONE;
+        int afterClock = in.position;
+        int secondsAsWritten = secondOfDay;
+        meridiemAndZone();
+        int afterZone = in.position;
+        int year = in.numberAfter(' ', 4, 4);
+        boolean startsIpv6Host = in.peek(0) == ':' && in.peek(1) > ' ';
+        if (!in.mismatch && (hasWeekday || (isPastYear(year) && in.atTokenEnd() && !startsIpv6Host))) {
+            if (zone == null) zone = zones.read();
+            return instant(year, month, day);
+        }
+        in.backTo(afterZone);
+        // A host may have a name such as "pm" or "EST". Cisco ends a real zone with a colon.
+        boolean mayBeHost =
+                afterZone > afterClock
+                        && in.peek(0) == ' '
+                        && !isDigit(in.text[afterZone - 1])
+                        && (zone == null
+                                ? in.text[afterZone - 1] != 'M'
+                                : !zone.equals(ZoneOffset.UTC));
+        if (mayBeHost) {
+            in.backTo(afterClock);
+            secondOfDay = secondsAsWritten;
+            zone = null;
+        }
+        if (!hasWeekday) shape = Shape.BSD;
+        return instant(NO_YEAR, month, day);
+    }
+
+    /** Reads {@code 04.03.2026 09:15:02}, {@code 3/4/2026 9:15:02 AM} and the like. */
+    private long numeric() {
+        int firstDigits = in.digitsAhead();
+        int first = in.number(1, 2);
+        char separator = (char) in.peek(0);
+        if ("-/.".indexOf(separator) < 0) return absent();
+        in.position++;
+        boolean onlySecondPadded = firstDigits == 1 && in.peek(0) == '0';
+        int second = in.number(1, 2);
+        if (!in.skip(separator)) return monthAndDay(first, separator, second);
+        int yearDigits = in.digitsAhead();
+        int year = in.number(2, 4);
+        if (!in.skip('-') && !in.skip(':')) beforeClock();
+        clock(2);
+        boolean american = meridiem() && in.text[in.position - 1] == 'M' && separator == '/';
+        zone = zones.read();
+        if (yearDigits != 4) return yearDigits == 2 ? ambiguous() : absent();
+        if (separator == '.' || first > 12 || first == second) return instant(year, second, first);
+        // Australian .NET also writes AM and PM, and pads only the month, which comes second.
+        if (second > 12 || (american && !onlySecondPadded)) return instant(year, first, second);
+        return ambiguous();
+    }
+
+    /** Reads the rest of Android's {@code 03-04 09:15:02.123 1702}. */
+    private long monthAndDay(int month, char separator, int day) {
+        if (!leading) return absent();
+        in.expect(' ');
+        int clockStart = in.position;
+        clock(2);
+        boolean hasMillis = in.position - clockStart == "09:15:02.123".length();
+        return separator == '-' && hasMillis ? instant(NO_YEAR, month, day) : ambiguous();
+    }
+
+    /** Reads {@code I0304 09:15:02.123456} and {@code I20260304 09:15:02.123456}. */
+    private long glog() {
+        if ("IWEF".indexOf(in.text[in.position++]) < 0) return absent();
+        if (in.digitsAhead() == 8) return compact();
+        int date = in.number(4, 4);
+        in.expect(' ');
+        clock(2);
+        return instant(NO_YEAR, date / 100, date % 100);
+    }
+
+    /** Reads {@code 20171224T010235Z}, {@code 20171224 01:02:35} and {@code 20171224-1:2:35:89}. */
     private long compact() {
-        int date = number(8, 8);
-        expect('-');
-        int seconds = clock(1);
-        int millis = numberAfter(':', 1, 3);
-        return instant(date / 10_000, date / 100 % 100, date % 100, seconds, millis * 1_000_000);
+        int date = in.number(8, 8);
+        boolean unpadded = in.skip('-');
+        if (!unpadded && !in.skip('T')) in.expect(' ');
+        if (in.text[in.position - 1] == 'T' && in.digitsAhead() == 6) {
+            int time = in.number(6, 6);
+            setClock(time / 10_000, time / 100 % 100, time % 100);
+            fraction();
+        } else {
+            clock(unpadded ? 1 : 2);
+            if (unpadded && in.peek(0) == ':' && isDigit(in.peek(1)))
+                nanos = in.numberAfter(':', 1, 3) * 1_000_000;
+        }
+        zone = zones.read();
+        // Eight digits with another century are an id, or a date in another order.
+        if (date / 1_000_000 != 19 && date / 1_000_000 != 20) return absent();
+        return instant(date / 10_000, date / 100 % 100, date % 100);
     }
 
     /** Reads {@code 1117838570 2005.06.03}. */
     private long epochAndDate() {
         long seconds = 0;
-        for (int i = 0; i < 10; i++) seconds = seconds * 10 + (text[position++] - '0');
-        numberAfter(' ', 4, 4);
-        numberAfter('.', 2, 2);
-        numberAfter('.', 2, 2);
-        return mismatch ? NONE : EpochTimes.of(seconds, 0);
+        for (int i = 0; i < 10; i++) seconds = seconds * 10 + (in.text[in.position++] - '0');
+        in.numberAfter(' ', 4, 4);
+        in.numberAfter('.', 2, 2);
+        in.numberAfter('.', 2, 2);
+        zone = ZoneOffset.UTC;
+        return in.mismatch ? NONE : EpochTimes.of(seconds, 0);
     }
 
-    private long instant(int year, int month, int day, int seconds, int nanos) {
-        if (mismatch || month < 1 || month > 12) return NONE;
-        if (day < 1 || day > Month.of(month).length(Year.isLeap(year))) return NONE;
-        long days = LocalDate.of(year, month, day).toEpochDay();
-        return EpochTimes.of(days * SECONDS_PER_DAY + seconds, nanos);
+    /** Skips the text between a date and its time of day. */
+    private void beforeClock() {
+        if (in.skip('\t')) return;
+        in.skip(',');
+        in.expectPadding();
+        if (!in.skip("- ") && !in.skip("@ ")) in.skip("at ");
     }
 
-    /** Reads the day of a BSD timestamp, with the spaces around it. */
-    private int paddedDay() {
-        expect(' ');
-        skip(' ');
-        int day = number(1, 2);
-        expect(' ');
-        return day;
+    /** Reads the time of day with its fraction. A leading timestamp may omit the seconds. */
+    private void clock(int digitsMin) {
+        int hour = in.number(1, 2);
+        int minute = in.numberAfter(':', digitsMin, 2);
+        boolean hasSeconds = !leading || digitsMin == 1 || in.peek(0) == ':';
+        setClock(hour, minute, hasSeconds ? in.numberAfter(':', digitsMin, 2) : 0);
+        if (hasSeconds) fraction();
     }
 
-    /** Reads hours, minutes and seconds, and returns the seconds since midnight. */
-    private int clock(int digitsMin) {
-        int hour = number(digitsMin, 2);
-        int minute = numberAfter(':', digitsMin, 2);
-        int second = numberAfter(':', digitsMin, 2);
-        mismatch |= hour > 23 || minute > 59 || second > 59;
-        return hour * 3600 + minute * 60 + second;
+    private void setClock(int hour, int minute, int second) {
+        in.mismatch |= hour > 23 || minute > 59 || second > 59;
+        secondOfDay = hour * 3600 + minute * 60 + second;
     }
 
-    /** Reads an optional fraction of a second, and returns it in nanoseconds. */
-    private int fraction() {
-        int before = position;
-        int digits = skip('.') || skip(',') ? digitsAhead() : 0;
-        if (digits == 0 || digits > FRACTION_DIGITS_MAX) {
-            position = before;
-            return 0;
-        }
-        int nanos = number(digits, digits);
-        for (int i = digits; i < FRACTION_DIGITS_MAX; i++) nanos *= 10;
-        return nanos;
-    }
-
-    /** Reads an optional zone offset. Text that is not a valid offset is not part of the time. */
-    private int zoneSeconds() {
-        int sign = skip('+') ? 1 : skip('-') ? -1 : 0;
-        int digits = sign == 0 ? 0 : digitsAhead();
-        int hoursAndMinutes;
-        if (digits == 4) {
-            hoursAndMinutes = number(4, 4);
-        } else if (digits == 2) {
-            hoursAndMinutes = number(2, 2) * 100;
-            if (!skip(':') || digitsAhead() != 2) return 0;
-            hoursAndMinutes += number(2, 2);
+    /** Reads an optional fraction. After a colon, only milliseconds are a fraction. */
+    private void fraction() {
+        nanos = 0;
+        byte mark = in.peek(0);
+        if (in.mismatch || (mark != '.' && mark != ',' && mark != ':')) return;
+        in.position++;
+        int digits = in.digitsAhead();
+        if (digits == 0 || (mark == ':' && digits != 3)) {
+            in.position--;
+        } else if (digits > FRACTION_DIGITS_MAX) {
+            in.position += digits;
         } else {
-            return 0;
+            nanos = in.number(digits, digits);
+            for (int i = digits; i < FRACTION_DIGITS_MAX; i++) nanos *= 10;
         }
-        int hours = hoursAndMinutes / 100;
-        int minutes = hoursAndMinutes % 100;
-        return hours > ZONE_HOURS_MAX || minutes > 59 ? 0 : sign * (hours * 3600 + minutes * 60);
     }
 
-    /** Reads a three-letter name. Returns its position in the list from 1, or 0 if absent. */
-    private int name(String names) {
-        if (position + 3 > end || text[position] > 'Z') return 0;
-        for (int i = 0; i < names.length(); i += 3) {
-            if (text[position] == names.charAt(i)
-                    && text[position + 1] == names.charAt(i + 1)
-                    && text[position + 2] == names.charAt(i + 2)) {
-                position += 3;
-                return i / 3 + 1;
-            }
+    private void meridiemAndZone() {
+        if (in.peek(0) != 'Z') meridiem();
+        zone = zones.read();
+    }
+
+    /** Reads an optional AM or PM, and applies it to the time of day. */
+    private boolean meridiem() {
+        int hour = secondOfDay / 3600;
+        if (in.mismatch || hour < 1 || hour > 12) return false;
+        int start = in.position;
+        if (!in.skip(' ') && !in.skip(NARROW_SPACE)) in.skip(NO_BREAK_SPACE);
+        boolean afternoon = in.skip("PM") || in.skip("pm") || in.skip("p.m.");
+        if ((afternoon || in.skip("AM") || in.skip("am") || in.skip("a.m.")) && in.atTokenEnd()) {
+            secondOfDay += (hour % 12 - hour + (afternoon ? 12 : 0)) * 3600;
+            return true;
         }
-        return 0;
+        in.backTo(start);
+        return false;
     }
 
-    private int numberAfter(char separator, int digitsMin, int digitsMax) {
-        expect(separator);
-        return number(digitsMin, digitsMax);
+    /** Without a year, takes the latest year in which the time is at most a day ahead. */
+    private long instant(int year, int month, int day) {
+        if (in.mismatch) return NONE;
+        if (year != NO_YEAR)
+            return exists(year, month, day)
+                    ? instant(LocalDate.of(year, month, day).toEpochDay())
+                    : NONE;
+        int latestYear = month == 1 ? clock.year() + 1 : clock.year();
+        for (int guess = latestYear; guess >= clock.year() - 1; guess--) {
+            long time = instant(guess, month, day);
+            if (time != NONE && time / NANOS_PER_SECOND <= clock.nowSeconds() + SECONDS_PER_DAY)
+                return time;
+        }
+        return NONE;
     }
 
-    /** Reads a whole run of digits, so no digit can follow a timestamp. */
-    private int number(int digitsMin, int digitsMax) {
-        if (mismatch) return 0;
-        int from = position;
-        int value = 0;
-        while (position < end && isDigit(text[position]) && position - from <= digitsMax)
-            value = value * 10 + (text[position++] - '0');
-        mismatch = position - from < digitsMin || position - from > digitsMax;
-        return value;
+    private long instant(long epochDay) {
+        long localSeconds = epochDay * SECONDS_PER_DAY + secondOfDay;
+        return EpochTimes.of(
+                clock.epochSeconds(localSeconds, zone != null ? zone : clock.zone()), nanos);
     }
 
-    private int digitsAhead() {
-        int i = position;
-        while (i < end && isDigit(text[i])) i++;
-        return i - position;
+    /** Distinguishes a year from another number. East of UTC, the next year starts early. */
+    private boolean isPastYear(int year) {
+        return year >= EPOCH_YEAR && year <= clock.year() + 1;
     }
 
-    private void expect(char wanted) {
-        mismatch |= !skip(wanted);
+    private static boolean exists(int year, int month, int day) {
+        return month >= 1
+                && month <= 12
+                && day >= 1
+                && day <= Month.of(month).length(Year.isLeap(year));
     }
 
-    private boolean skip(char wanted) {
-        if (position == end || text[position] != wanted) return false;
-        position++;
-        return true;
+    private long absent() {
+        in.mismatch = true;
+        return NONE;
     }
 
-    private void begin(byte[] bytes, int offset, int length) {
-        text = bytes;
-        position = offset;
-        end = offset + length;
-        mismatch = false;
-    }
-
-    private static boolean isDigit(byte character) {
-        return character >= '0' && character <= '9';
+    private long ambiguous() {
+        shape = Shape.AMBIGUOUS;
+        return NONE;
     }
 }

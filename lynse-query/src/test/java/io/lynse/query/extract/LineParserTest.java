@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.query.event.LogEvent;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -69,7 +71,8 @@ class LineParserTest {
                     {"time":1700000000123456}                | 2023-11-14T22:13:20.123456Z
                     {"_time":"1700000000123456789"}          | 2023-11-14T22:13:20.123456789Z
                     {"time":1.7e9}                           | 2023-11-14T22:13:20Z
-                    {"time":"soon","ts":5}                   | 1970-01-01T00:00:05Z
+                    {"time":"soon","ts":1700000005}          | 2023-11-14T22:13:25Z
+                    {"time":"soon","_time":5}                | 1970-01-01T00:00:05Z
                     {"time":99999999999,"ts":1e999999999}    | none
                     {"a":{"time":5},"b":"2020-01-02 03:04:05"} | 2020-01-02T03:04:05Z
                     """)
@@ -98,9 +101,9 @@ class LineParserTest {
     }
 
     @Test
-    void widensNumbersThatDoNotFit() {
+    void keepsTheTextOfNumbersThatDoNotFit() {
         assertThat(fields("{\"a\":-9223372036854775808,\"b\":9223372036854775808,\"c\":1e999}"))
-                .isEqualTo(Map.of("a", Long.MIN_VALUE, "b", 0x1p63, "c", "1e999"));
+                .isEqualTo(Map.of("a", Long.MIN_VALUE, "b", "9223372036854775808", "c", "1e999"));
     }
 
     @Test
@@ -157,13 +160,132 @@ class LineParserTest {
     }
 
     @Test
-    void fillsTheBuiltInFieldsAndDropsReservedNames() {
+    void fillsTheBuiltInFieldsAndKeepsOtherNames() {
         assertThat(
                         fields(
                                 "{\"host\":7,\"source\":\"s\",\"sourcetype\":\"t\",\"index\":1,\"_x\":1}"))
-                .isEqualTo(Map.of("host", "7", "_source", "s", "_sourcetype", "t"));
+                .isEqualTo(Map.of("host", "7", "_source", "s", "_sourcetype", "t", "extracted_index", 1L, "_x", 1L));
         assertThat(fields("{\"host\":{\"name\":\"h\"}}"))
                 .isEqualTo(Map.of("host", "h", "host.name", "h"));
+    }
+
+    @Test
+    void reservesOnlyTheBuiltInNames() {
+        assertThat(fields("_time=1 _raw=2 _source=3 _sourcetype=4 _UNIT=a trace-id=b @x=c --flag=d e@f=g"))
+                .isEqualTo(Map.of("_UNIT", "a", "trace-id", "b", "@x", "c"));
+    }
+
+    @Test
+    void keepsTheOtherFieldsOfALineWithNanOrControlCharacters() {
+        assertThat(fields("{\"a\":NaN,\"b\":Infinity,\"c\":-Infinity,\"d\":[NaN],\"e\":\"x\ty\",\"f\":1}"))
+                .isEqualTo(Map.of("a", "NaN", "b", "Infinity", "c", "-Infinity", "d", "[NaN]", "e", "x\ty", "f", 1L));
+        assertThat(fields("{\"a\":Nope,\"f\":1}")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "^[2m2025-03-04T09:15:02Z^[0m ^[31mERROR^[0m ^[36muser^[0m^[2m=^[0mu1 code=^[33m502^[0m",
+        "2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=#033[33m502#033[0m",
+        "{\"time\":\"^[2m2025-03-04T09:15:02Z\",\"^[1muser\":\"u1^[0m\",\"code\":\"\\u001b[33m502\"}",
+        "^[1m{^[34m\"time\"^[0m:\"2025-03-04T09:15:02Z\",\"user\":\"u1\",\"code\":\"502\"}^[0m",
+        "{\"log\":\"\\u001b[2m2025-03-04T09:15:02Z \\u001b[36muser\\u001b[0m=u1 code=502\\n\"}",
+        "{\"message\":\" #033[2m2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=502\"}"})
+    void ignoresColours(String template) {
+        String line = template.replace('^', '\033');
+        assertThat(time(line, NOW)).isEqualTo("2025-03-04T09:15:02Z");
+        assertThat(fields(line)).containsEntry("user", "u1").containsEntry("code", "502");
+        assertThat(event.raw()).isEqualTo(line);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "{\"log\":\"ESCAPED\\n\",\"stream\":\"stdout\",\"time\":\"2025-03-04T09:15:02Z\"}",
+        "{\"line\":\"ESCAPED\",\"source\":\"stderr\",\"tag\":\"4f2a\"}",
+        "{\"line\":OBJECT,\"source\":\"stdout\",\"tag\":\"4f2a\"}",
+        "4f2a OBJECT",
+        "2025-03-04T09:15:02.123456789Z stdout F OBJECT",
+        "{\"date\":1741079702.5,\"log\":\"2025-03-04T09:15:02Z stderr F ESCAPED\"}",
+        "{\"_SYSTEMD_UNIT\":\"app.service\",\"MESSAGE\":\"ESCAPED\"}",
+        "{\"host\":\"gw-1\",\"message\":\" ESCAPED\"}",
+        "<14>1 2025-03-04T09:15:02Z gw-1 app - - - OBJECT",
+        "Mar  4 09:15:02 gw-1 app[7]: @cee:OBJECT"})
+    void opensTheJsonInsideAWrapper(String template) {
+        String object = "{\"level\":\"error\",\"http\":{\"status\":502},\"msg\":\"failed user=u1\"}";
+        String line = template.replace("OBJECT", object).replace("ESCAPED", object.replace("\"", "\\\""));
+        assertThat(fields(line))
+                .containsEntry("level", "error")
+                .containsEntry("http.status", 502L)
+                .containsEntry("user", "u1");
+        assertThat(event.raw()).isEqualTo(line);
+    }
+
+    @Test
+    void prefersOuterNamesToInnerNames() {
+        assertThat(fields("{\"hostname\":\"h\",\"level\":6,\"log\":\"level=error host=db a=1\"}"))
+                .containsEntry("level", 6L).containsEntry("host", "h").containsEntry("a", "1");
+        assertThat(fields("2025-03-04T09:15:02Z stderr F a=1 {\"a\":2,\"stream\":3,\"b\":4}"))
+                .isEqualTo(Map.of("stream", "stderr", "a", "1", "b", 4L));
+        assertThat(fields("sent body={\"level\":\"debug\"}")).doesNotContainKey("level");
+    }
+
+    @Test
+    void limitsTheNestingOfLines() {
+        String line = "a=1";
+        for (int i = 1; i <= 8; i++) {
+            line = "{\"log\":\"" + line.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
+            assertThat(fields(line).containsKey("a")).as("%d wrappers", i).isEqualTo(i <= 4);
+        }
+    }
+
+    @Test
+    void appliesTheSameRulesToABulkDocument() {
+        event.reset("{\"_HOSTNAME\":\"h\",\"x\":NaN,\"log\":\"2025\\/03\\/04 09:15:02 level=error\"}");
+        assertThat(FieldExtractor.json(event.rawBytes(), 0, event.rawLength(), event)).isTrue();
+        long nanos = new LineParser(0, ZoneId.of("Asia/Tokyo")).finishDocument(event);
+        assertThat(Instant.EPOCH.plusNanos(nanos)).isEqualTo("2025-03-04T00:15:02Z");
+        assertThat(event.find("host")).extracting(LogEvent.Field::value).isEqualTo("h");
+        assertThat(event.find("level")).extracting(LogEvent.Field::value).isEqualTo("error");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+                    """
+                    gw-1        | {"hostname":"gw-1","agent":{"hostname":"other"}}
+                    gw-1        | {"host":{"hostname":"gw-1"}}
+                    gw-1        | {"host":"","_HOSTNAME":"gw-1"}
+                    gw-1        | {"HOST":"gw-1"}
+                    gw-1        | {"Hostname":"gw-1"}
+                    gw-1        | {"MachineName":"gw-1"}
+                    gw-1        | {"agent":{"hostname":"gw-1"}}
+                    gw-1        | {"kubernetes":{"host":"gw-1"}}
+                    gw-1        | {"ts":1741079702,"message":"Mar  4 09:15:02 gw-1 cron[7]: up"}
+                    gw-1        | level=info hostname=gw-1
+                    gw-1        | <14>1 2025-03-04T17:15:02.5+08:00 gw-1 app - - - up
+                    gw-1        | <14>1 - gw-1 app - - - up
+                    gw-1        | <34>Mar  4 09:15:02 gw-1 su: up
+                    gw-1        | <34>2025-03-04T09:15:02Z gw-1 su: up
+                    gw-1        | <166>Mar 04 2025 09:15:02 gw-1 : %ASA-6-302013: up
+                    gw-1        | Mar 04 09:15:02.123456 gw-1 app[7]: up
+                    gw-1        | 2025-03-04T17:15:02+0800 gw-1 app[7]: up host=other
+                    gw-1        | 2025-03-04T17:15:02.123456+08:00 gw-1 backup: up
+                    mail        | 2025-03-04T17:15:02+08:00 mail kernel: up
+                    mail        | 2025-03-04T17:15:02+08:00 mail postfix/smtpd[7]: up
+                    EST         | Mar  4 09:15:02 EST app: up
+                    pm          | Mar  4 09:15:02 pm app: up
+                    2001:db8::1 | Mar  4 09:15:02 2001:db8::1 app: up
+                                | <14>1 2025-03-04T09:15:02Z - app - - - up
+                                | <34>Mar  4 09:15:02 su[7]: up
+                                | <34>Mar  4 09:15:02 su: up
+                                | Mar  4 09:15:02 INFO up
+                                | Mar 04, 2025 9:15:02 AM com.example.App main
+                                | 2025-03-04T09:15:02Z ERROR worker[7]: down
+                                | 2025-03-04T09:15:02.123456+00:00 connection failed: timeout
+                                | 2025-03-04T09:15:02.123456+00:00 worker-1 ERROR: down
+                                | 2025-03-04T09:15:02Z stdout F app[7]: up
+                                | type=USER_LOGIN auid=1000 msg='op=login hostname=laptop'
+                    """)
+    void findsTheHost(@Nullable String host, String line) {
+        assertThat(fields(line).get("host")).isEqualTo(host);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
 import java.util.List;
 
 /** The parsers keep state from earlier lines, which must not change any result. */
@@ -13,7 +14,7 @@ class ParserShortcutsTest {
             List.of(
                     "2026-01-15T10:20",
                     "2026-01-15 10:20",
-                    "2026-01-15T10:21",
+                    "2026-01-15T10:21", "2026/07/15  1:21", "2026-1-15 10:21:", "2026-02-30T10:21",
                     "1969-12-31T23:59",
                     "2262-04-11T23:47");
     private static final List<String> ENDINGS =
@@ -33,12 +34,16 @@ class ParserShortcutsTest {
                     ":05.1234567891Z",
                     ":05+02:00",
                     ":05.5-0330",
-                    ":05-x",
+                    ":05-x", ":05 PM", ":05 +0800", ":05 CEST", ":05[Asia/Tokyo]", " AM",
                     ".05Z");
+
+    private static TimestampParser newParser() {
+        return new TimestampParser(new SenderClock(0, ZoneId.of("Europe/Paris")));
+    }
 
     private static long parse(TimestampParser parser, String text) {
         byte[] bytes = ("x" + text + "7").getBytes(StandardCharsets.US_ASCII);
-        return parser.parsePrefix(bytes, 1, text.length());
+        return parser.parseLeading(bytes, 1, 1 + text.length());
     }
 
     @Test
@@ -46,9 +51,9 @@ class ParserShortcutsTest {
         List<String> texts =
                 MINUTES.stream().flatMap(minute -> ENDINGS.stream().map(minute::concat)).toList();
         for (String text : texts) {
-            long expected = parse(new TimestampParser(0), text);
+            long expected = parse(newParser(), text);
             for (String previous : texts) {
-                var parser = new TimestampParser(0);
+                var parser = newParser();
                 parse(parser, previous);
                 assertThat(parse(parser, text))
                         .as("%s after %s", text, previous)

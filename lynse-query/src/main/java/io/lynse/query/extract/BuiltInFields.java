@@ -1,0 +1,69 @@
+package io.lynse.query.extract;
+
+import io.lynse.query.event.FieldType;
+import io.lynse.query.event.LogEvent;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Maps extracted fields to the built-in fields, and keeps the reserved names free. */
+final class BuiltInFields {
+    private static final String EXTRACTED_INDEX = "extracted_index";
+    private static final String SOURCE = "source";
+    private static final String SOURCE_TYPE = "sourcetype";
+    private static final String HOSTNAME = "hostname";
+
+    /** The fields that can give the host, best first. */
+    private static final List<String> HOST_NAMES =
+            List.of(
+                    """
+                    host host.name host.hostname hostname _HOSTNAME HOST Hostname HostName \
+                    hostName MachineName Properties.MachineName kubernetes.host agent.hostname \
+                    beat.hostname\
+                    """
+                            .split(" "));
+
+    private BuiltInFields() {}
+
+    static void assign(LogEvent event) {
+        if (event.fieldCount() == 0) return;
+        remove(event, LogEvent.TIME);
+        remove(event, LogEvent.RAW);
+        remove(event, LogEvent.SOURCE);
+        remove(event, LogEvent.SOURCE_TYPE);
+        assignHost(event);
+        moveString(event, SOURCE, LogEvent.SOURCE);
+        moveString(event, SOURCE_TYPE, LogEvent.SOURCE_TYPE);
+        LogEvent.Field index = event.find(LogEvent.INDEX);
+        if (index != null && event.find(EXTRACTED_INDEX) == null)
+            event.set(EXTRACTED_INDEX, index.type(), index.bytes(), index.offset(), index.length());
+        remove(event, LogEvent.INDEX);
+    }
+
+    private static void assignHost(LogEvent event) {
+        for (int i = 0; i < HOST_NAMES.size(); i++) {
+            LogEvent.Field field = event.find(HOST_NAMES.get(i));
+            if (field == null) continue;
+            // In a record of auditd, hostname is the remote peer.
+            if (field.name().equals(HOSTNAME) && event.find("auid") != null) continue;
+            if (setString(event, LogEvent.HOST, field)) return;
+        }
+        remove(event, LogEvent.HOST);
+    }
+
+    private static void moveString(LogEvent event, String from, String to) {
+        setString(event, to, event.find(from));
+        remove(event, from);
+    }
+
+    private static boolean setString(LogEvent event, String name, LogEvent.@Nullable Field value) {
+        if (value == null || value.length() == 0) return false;
+        event.set(name, FieldType.STRING, value.bytes(), value.offset(), value.length());
+        return true;
+    }
+
+    private static void remove(LogEvent event, String name) {
+        if (event.find(name) != null) event.removeIf(field -> field.name().equals(name));
+    }
+}

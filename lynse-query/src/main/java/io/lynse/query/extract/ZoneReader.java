@@ -1,0 +1,145 @@
+package io.lynse.query.extract;
+
+import static io.lynse.query.extract.TextCursor.isAlphanumeric;
+import static io.lynse.query.extract.TextCursor.isDigit;
+import static io.lynse.query.extract.TextCursor.isLetter;
+import static io.lynse.query.extract.TextCursor.isUpperCase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Set;
+
+/**
+ * Reads the zone that follows a time of day. The message follows in the same place, so the more a
+ * spelling looks like an ordinary number or word, the stricter its rule is. Not thread-safe.
+ */
+final class ZoneReader {
+    private static final Set<String> REGIONS = ZoneId.getAvailableZoneIds();
+    private static final int REGION_BYTES_MAX = 40;
+    private static final int ABBREVIATION_LETTERS_MAX = 4;
+    private static final int HOURS_EAST_MAX = 14;
+    private static final int HOURS_WEST_MAX = 12;
+
+    private final TextCursor in;
+    private final ZoneId sender;
+
+    ZoneReader(TextCursor in, ZoneId sender) {
+        this.in = in;
+        this.sender = sender;
+    }
+
+    /** Reads a zone. If none follows, returns null and leaves the position unchanged. */
+    @Nullable ZoneId read() {
+        if (in.mismatch) return null;
+        byte first = in.peek(0);
+        if ((first == 'Z' || first == 'z') && !isLetter(in.peek(1))) {
+            in.position++;
+            return ZoneOffset.UTC;
+        }
+        int start = in.position;
+        boolean spaced = in.skip(' ');
+        ZoneId zone =
+                switch (in.peek(0)) {
+                    case '+', '-' -> offset(spaced, 2);
+                    case '[' -> enclosed(']');
+                    case '(' -> enclosed(')');
+                    default -> named();
+                };
+        if (zone == null) in.backTo(start);
+        return zone;
+    }
+
+    /** Reads {@code +08}, {@code +0800} or {@code +08:00}. */
+    private @Nullable ZoneOffset offset(boolean spaced, int hourDigitsMin) {
+        int sign = in.text[in.position++] == '+' ? 1 : -1;
+        int digits = in.digitsAhead();
+        int hours = in.number(1, 4);
+        int minutes = 0;
+        boolean accepted;
+        if (digits == 4) {
+            minutes = hours % 100;
+            hours /= 100;
+            accepted = !spaced || in.atTokenEnd();
+        } else if (digits <= 2 && in.peek(0) == ':' && isDigit(in.peek(1))) {
+            minutes = in.numberAfter(':', 2, 2);
+            // 12:00:00-12:30:00 is a range of times.
+            boolean secondsFollow = in.peek(0) == ':' && isDigit(in.peek(1));
+            accepted = !(sign < 0 && secondsFollow && !isDigit(in.peek(3))) && (digits == 2 || !spaced);
+        } else {
+            // Only a zone has a leading zero, but "-10 items" is a number.
+            accepted =
+                    digits >= hourDigitsMin
+                            && digits <= 2
+                            && in.atTokenEnd()
+                            && !(spaced && hours >= 10 && textFollows(false));
+        }
+        boolean inUse =
+                hours <= (sign > 0 ? HOURS_EAST_MAX : HOURS_WEST_MAX)
+                        && minutes < 60
+                        && minutes % 15 == 0;
+        return accepted && inUse && !in.mismatch
+                ? ZoneOffset.ofTotalSeconds(sign * (hours * 3600 + minutes * 60))
+                : null;
+    }
+
+    /** Reads {@code [Europe/Paris]} or {@code (UTC+8)}. An abbreviation there would be a tag. */
+    private @Nullable ZoneId enclosed(char closing) {
+        in.position++;
+        ZoneId zone = in.skip("UTC") || in.skip("GMT") ? universal() : region();
+        return in.skip(closing) ? zone : null;
+    }
+
+    private @Nullable ZoneId named() {
+        if (!isUpperCase(in.peek(0))) return null;
+        int letters = in.lettersAhead();
+        if (in.peek(letters) == '/') return region();
+        if (letters == 3 && (in.skip("UTC") || in.skip("GMT"))) return universal();
+        if (letters == 1) return in.skip('Z') && in.atTokenEnd() ? ZoneOffset.UTC : null;
+        // Every abbreviation ends in one of these letters, and few log levels do.
+        if (letters > ABBREVIATION_LETTERS_MAX || "TKZBA".indexOf(in.peek(letters - 1)) < 0)
+            return null;
+        String abbreviation = FieldNameCache.get(in.text, in.position, letters);
+        in.position += letters;
+        if (!in.atTokenEnd() || (ZoneAbbreviations.isWord(abbreviation) && textFollows(true)))
+            return null;
+        return ZoneAbbreviations.offset(abbreviation, sender);
+    }
+
+    /** Reads the optional offset after {@code UTC} or {@code GMT}. */
+    private @Nullable ZoneId universal() {
+        int start = in.position;
+        boolean spaced = in.skip(' ');
+        if (in.peek(0) == '+' || in.peek(0) == '-') {
+            ZoneOffset offset = offset(spaced, spaced ? 2 : 1);
+            if (offset != null) return offset;
+        }
+        in.backTo(start);
+        return isAlphanumeric(in.peek(0)) ? null : ZoneOffset.UTC;
+    }
+
+    /** Reads {@code America/Port-au-Prince}. */
+    private @Nullable ZoneId region() {
+        int length = in.lettersAhead();
+        if (in.peek(length) != '/') return null;
+        while (length < REGION_BYTES_MAX
+                && (isAlphanumeric(in.peek(length)) || "/_+-".indexOf(in.peek(length)) >= 0))
+            length++;
+        var name = new String(in.text, in.position, length, StandardCharsets.US_ASCII);
+        in.position += length;
+        return REGIONS.contains(name) ? ZoneId.of(name) : null;
+    }
+
+    /** Returns whether a space and then a word, or a number that is not a year, follow. */
+    private boolean textFollows(boolean alsoCapitals) {
+        byte next = in.peek(1);
+        if (in.peek(0) != ' ') return false;
+        if (isLetter(next)) return alsoCapitals || !isUpperCase(next);
+        in.position++;
+        int digits = in.digitsAhead();
+        in.position--;
+        return digits > 0 && digits != 4;
+    }
+}
