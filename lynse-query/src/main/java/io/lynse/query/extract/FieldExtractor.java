@@ -5,8 +5,9 @@ import io.lynse.query.event.LogEvent;
 import io.lynse.query.event.ReadableText;
 
 /**
- * Extracts fields from text. Values are slices of the text wherever they are literal. ANSI escape sequences are removed. If a name
- * repeats, its last value that is not null wins. Fields beyond the limits are skipped.
+ * Extracts fields from text. Values are slices of the text wherever they are literal. ANSI escape
+ * sequences are removed. If a name repeats, its last value that is not null wins. Fields beyond the
+ * limits are skipped.
  */
 public final class FieldExtractor {
     /** The maximum number of extracted fields per event. */
@@ -18,7 +19,8 @@ public final class FieldExtractor {
     private FieldExtractor() {}
 
     /**
-     * Adds the members of a JSON object to an event that has no fields. All names are kept, also the reserved ones.
+     * Adds the members of a JSON object to an event that has no fields. All names are kept, also
+     * the reserved ones.
      *
      * @return false if the text is not one valid JSON object; the event then has no fields
      */
@@ -57,7 +59,13 @@ public final class FieldExtractor {
         for (int i = 0; i < source.fieldCount(); i++) {
             LogEvent.Field field = source.field(i);
             if (event.find(field.name()) == null)
-                put(event, field.name(), field.type(), field.bytes(), field.offset(), field.length());
+                put(
+                        event,
+                        field.name(),
+                        field.type(),
+                        field.bytes(),
+                        field.offset(),
+                        field.length());
         }
     }
 

@@ -88,8 +88,8 @@ public final class JsonCursor {
 
     /**
      * Reads the next value into the text, and returns its type as a field. An object, an array or
-     * null is a string of its JSON text. An integer outside the range of a long, and any
-     * other number that is not a finite double, is a string of its text.
+     * null is a string of its JSON text. An integer outside the range of a long, and any other
+     * number that is not a finite double, is a string of its text.
      */
     public FieldType readValue() {
         Kind kind = peek();
@@ -263,7 +263,10 @@ public final class JsonCursor {
         readStringByBytes();
     }
 
-    /** Reads a string that has an escape or a control character, or ends in the last bytes of the array. */
+    /**
+     * Reads a string that has an escape or a control character, or ends in the last bytes of the
+     * array.
+     */
     private void readStringByBytes() {
         byte[] bytes = input;
         int from = position;

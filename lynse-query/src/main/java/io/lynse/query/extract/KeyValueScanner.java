@@ -60,7 +60,12 @@ final class KeyValueScanner {
         return key == start
                 || BEFORE_KEY[line[key - 1] & 0xFF]
                 || (key - start >= BYTE_ORDER_MARK.length
-                        && ByteWords.equal(line, key - BYTE_ORDER_MARK.length, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length));
+                        && ByteWords.equal(
+                                line,
+                                key - BYTE_ORDER_MARK.length,
+                                BYTE_ORDER_MARK,
+                                0,
+                                BYTE_ORDER_MARK.length));
     }
 
     private static int unquotedEnd(byte[] line, int from, int end) {

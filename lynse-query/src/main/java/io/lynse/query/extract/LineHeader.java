@@ -39,7 +39,8 @@ final class LineHeader {
     /** Returns false for most text without a header, at almost no cost. */
     static boolean mayStart(byte[] text, int offset, int length) {
         return length > ISO_DATE_BYTES
-                && (text[offset] == '<' || text[offset + ISO_DATE_BYTES] == 'T'
+                && (text[offset] == '<'
+                        || text[offset + ISO_DATE_BYTES] == 'T'
                         || text[offset + "Jun 14 15".length()] == ':');
     }
 
@@ -79,8 +80,7 @@ final class LineHeader {
         in.position = from;
         if (!skipHostName()) return;
         int to = in.position;
-        boolean isSyslog =
-                hasPriority || timestamp == Shape.BSD || tagFollows(from, timestampEnd);
+        boolean isSyslog = hasPriority || timestamp == Shape.BSD || tagFollows(from, timestampEnd);
         if (isSyslog && !isLevel(from, to))
             event.set(LogEvent.HOST, FieldType.STRING, in.text, from, to - from);
     }

@@ -171,18 +171,20 @@ public final class LineParser {
     private long readDocument(LogEvent event, int depth) {
         long time = fieldTimes.ofNamedField(event);
         boolean isCertain = time != NONE && fieldTimes.hasZone();
-        long early = time != NONE || fieldTimes.isUnreadable() ? NONE : fieldTimes.ofEarlyField(event);
+        long early =
+                time != NONE || fieldTimes.isUnreadable() ? NONE : fieldTimes.ofEarlyField(event);
         boolean isUnreadable = time == NONE && fieldTimes.isUnreadable();
         boolean fromSplunkDriver = isContainerStream(event.find("source"));
         BuiltInFields.assign(event);
         LogEvent inner = depth == NESTING_MAX ? null : wrappedLine(event, fromSplunkDriver, depth);
         // A shipper's time is when it read the line, and a runtime's is when the line was written.
-        boolean mayBeReadTime =
-                inner != null && !isContainerStream(event.find("stream"));
+        boolean mayBeReadTime = inner != null && !isContainerStream(event.find("stream"));
         if (inner == null && depth < NESTING_MAX) inner = message(event, time == NONE, depth);
         if (inner != null) {
             long innerTime =
-                    inner.fieldCount() > 0 ? readDocument(inner, depth + 1) : read(inner, depth + 1);
+                    inner.fieldCount() > 0
+                            ? readDocument(inner, depth + 1)
+                            : read(inner, depth + 1);
             FieldExtractor.putAbsent(event, inner);
             if (innerTime != NONE && certain && (time == NONE || mayBeReadTime)) return innerTime;
             if (early == NONE && !isUnreadable) early = innerTime;
@@ -218,8 +220,10 @@ public final class LineParser {
             byte[] text = message.bytes();
             int from = message.offset();
             boolean isUseful =
-needsTime || hasFieldMarks(text, from, from + message.length())
- || (event.find(LogEvent.HOST) == null && LineHeader.mayStart(text, from, message.length()));
+                    needsTime
+                            || hasFieldMarks(text, from, from + message.length())
+                            || (event.find(LogEvent.HOST) == null
+                                    && LineHeader.mayStart(text, from, message.length()));
             return isUseful ? innerLine(event, message, depth) : null;
         }
         return null;
@@ -229,7 +233,8 @@ needsTime || hasFieldMarks(text, from, from + message.length())
         if (field.type() != FieldType.STRING) return null;
         // The JSON parser has removed real escape sequences, but not rsyslog's spelling of them.
         if (ReadableText.hasAnsi(field.bytes(), field.offset(), field.length())) {
-            byte[] visible = ReadableText.withoutAnsi(field.bytes(), field.offset(), field.length());
+            byte[] visible =
+                    ReadableText.withoutAnsi(field.bytes(), field.offset(), field.length());
             event.set(field.name(), FieldType.STRING, visible, 0, visible.length);
         }
         return innerEvent(depth).reset(field.bytes(), field.offset(), field.length());
@@ -240,7 +245,8 @@ needsTime || hasFieldMarks(text, from, from + message.length())
         for (int i = 0, count = FieldTimes.earlyFieldCount(event); i < count; i++) {
             LogEvent.Field field = event.field(i);
             if (event.offsetInRaw(field) >= 0) continue;
-            long time = lineTimes.find(field.bytes(), field.offset(), field.offset() + field.length());
+            long time =
+                    lineTimes.find(field.bytes(), field.offset(), field.offset() + field.length());
             if (time != NONE) return time;
         }
         int from = event.rawOffset();

@@ -221,7 +221,8 @@ final class TimestampParser {
         int afterZone = in.position;
         int year = in.numberAfter(' ', 4, 4);
         boolean startsIpv6Host = in.peek(0) == ':' && in.peek(1) > ' ';
-        if (!in.mismatch && (hasWeekday || (isPastYear(year) && in.atTokenEnd() && !startsIpv6Host))) {
+        if (!in.mismatch
+                && (hasWeekday || (isPastYear(year) && in.atTokenEnd() && !startsIpv6Host))) {
             if (zone == null) zone = zones.read();
             return instant(year, month, day);
         }

@@ -67,7 +67,9 @@ final class ZoneReader {
             minutes = in.numberAfter(':', 2, 2);
             // 12:00:00-12:30:00 is a range of times.
             boolean secondsFollow = in.peek(0) == ':' && isDigit(in.peek(1));
-            accepted = !(sign < 0 && secondsFollow && !isDigit(in.peek(3))) && (digits == 2 || !spaced);
+            accepted =
+                    !(sign < 0 && secondsFollow && !isDigit(in.peek(3)))
+                            && (digits == 2 || !spaced);
         } else {
             // Only a zone has a leading zero, but "-10 items" is a number.
             accepted =

@@ -19,7 +19,8 @@ class EventTimeTest {
     private static final String OTHER = "2025-01-01T00:00:00Z";
 
     private static LineParser parser(String arrival, String zone) {
-        return new LineParser(Instant.parse(arrival).getEpochSecond() * 1_000_000_000, ZoneId.of(zone));
+        return new LineParser(
+                Instant.parse(arrival).getEpochSecond() * 1_000_000_000, ZoneId.of(zone));
     }
 
     private static String time(LineParser parser, String line) {
@@ -32,7 +33,10 @@ class EventTimeTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock =
+    @CsvSource(
+            delimiter = '~',
+            quoteCharacter = '`',
+            textBlock =
                     """
                     nginx access          ~ 000 ~ 192.0.2.7 - - [04/Mar/2026:17:15:02 +0800] "GET / HTTP/1.1" 200 5
                     nginx error           ~ 000 ~ 2026/03/04 09:15:02 [error] 31#31: *5 connect() failed
@@ -125,12 +129,16 @@ class EventTimeTest {
         String expected = WRITTEN.plusMillis(millis).toString();
         assertThat(time(parser, line)).as(program).isEqualTo(expected);
         // A line that is cut off anywhere must not fail, or affect the next line.
-        for (int length = 0; length < line.length(); length++) time(parser, line.substring(0, length));
+        for (int length = 0; length < line.length(); length++)
+            time(parser, line.substring(0, length));
         assertThat(time(parser, line)).as(program).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock =
+    @CsvSource(
+            delimiter = '~',
+            quoteCharacter = '`',
+            textBlock =
                     """
                     12:00 ~ `Z`
                     04:00 ~ `+08`
@@ -167,33 +175,38 @@ class EventTimeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-" -5 items",
-" -10 items",
-" +12 200",
-" - 200",
-" -05.5 degrees",
-" +10% load",
-" -1234 ms",
-" -0500ms",
-" -3:15 left",
-"-12:30:00",
-"-12-worker",
-" GET /",
-" WEST region",
-" EST_ID=4",
-" ESTABLISHED",
-" Zone a",
-" [EST] tag",
-" Api/Users",
-" PM2 up"})
+    @ValueSource(
+            strings = {
+                " -5 items",
+                " -10 items",
+                " +12 200",
+                " - 200",
+                " -05.5 degrees",
+                " +10% load",
+                " -1234 ms",
+                " -0500ms",
+                " -3:15 left",
+                "-12:30:00",
+                "-12-worker",
+                " GET /",
+                " WEST region",
+                " EST_ID=4",
+                " ESTABLISHED",
+                " Zone a",
+                " [EST] tag",
+                " Api/Users",
+                " PM2 up"
+            })
     void doesNotTakeTheMessageForAZone(String suffix) {
         assertThat(time(parser(ARRIVAL, "Asia/Tokyo"), "2026-03-04 12:00:00" + suffix))
                 .isEqualTo("2026-03-04T03:00:00Z");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock =
+    @CsvSource(
+            delimiter = '~',
+            quoteCharacter = '`',
+            textBlock =
                     """
                     Asia/Tokyo       ~ 2026-03-04T00:15:02Z ~ 2026-03-04 09:15:02 started
                     Asia/Tokyo       ~ 2026-03-04T00:15:02Z ~ {"time":"04/Mar/2026:09:15:02"}
@@ -230,47 +243,51 @@ class EventTimeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-"2026/03/04 09:15:02 expires OTHER",
-"I0304 09:15:02.000000 expires OTHER",
-"1772615702.000 GET /?since=OTHER",
-"2026-03-04T09:15:02Z scheduled time=OTHER",
-"[INFO] 2026-03-04 09:15:02 scheduled time=OTHER",
-"level=info msg=\"expires OTHER\" ts=2026-03-04T09:15:02Z",
-"expires=OTHER ts=1772615702",
-"level=info time=2026-03-04T09:15:02Z msg=scheduled time=OTHER",
-"1772000000 2026-03-04 09:15:02 an id comes first",
-"10:00:00 2026-03-04 09:15:02 a build server adds a clock",
-"00:11:22:33:44:55 joined 2026-03-04 09:15:02",
-"{\"msg\":\"expires OTHER\",\"@t\":\"2026-03-04T09:15:02Z\"}",
-"{\"msg\":\"expires OTHER\",\"at\":\"2026-03-04T09:15:02Z\"}",
-"{\"time\":0.123,\"ts\":\"2026-03-04T09:15:02Z\"}",
-"{\"time\":200,\"message\":\"2026-03-04 09:15:02 expires OTHER\"}",
-"{\"Date\":\"2026-03-04\",\"Time\":\"09:15:02\"}",
-"{\"@timestamp\":\"2026-03-04T09:15:02Z\",\"message\":\"OTHER restored\"}",
-"{\"log\":\"OTHER up\\n\",\"stream\":\"stdout\",\"time\":\"2026-03-04T09:15:02Z\"}",
-"2026-03-04T09:15:02Z stdout F {\"time\":\"OTHER\"}",
-"{\"date\":1772699999,\"log\":\"2026-03-04T09:15:02Z read later\"}",
-"{\"date\":1772699999,\"log\":\"{\\\"ts\\\":1772615702}\"}",
-"{\"date\":1772615702,\"log\":\"expires OTHER\"}",
-"{\"date\":1772615702,\"log\":\"2026-03-04 17:15:02 in an unknown zone\"}",
-"web-1 | {\"msg\":\"expires OTHER\",\"ts\":1772615702}"})
+    @ValueSource(
+            strings = {
+                "2026/03/04 09:15:02 expires OTHER",
+                "I0304 09:15:02.000000 expires OTHER",
+                "1772615702.000 GET /?since=OTHER",
+                "2026-03-04T09:15:02Z scheduled time=OTHER",
+                "[INFO] 2026-03-04 09:15:02 scheduled time=OTHER",
+                "level=info msg=\"expires OTHER\" ts=2026-03-04T09:15:02Z",
+                "expires=OTHER ts=1772615702",
+                "level=info time=2026-03-04T09:15:02Z msg=scheduled time=OTHER",
+                "1772000000 2026-03-04 09:15:02 an id comes first",
+                "10:00:00 2026-03-04 09:15:02 a build server adds a clock",
+                "00:11:22:33:44:55 joined 2026-03-04 09:15:02",
+                "{\"msg\":\"expires OTHER\",\"@t\":\"2026-03-04T09:15:02Z\"}",
+                "{\"msg\":\"expires OTHER\",\"at\":\"2026-03-04T09:15:02Z\"}",
+                "{\"time\":0.123,\"ts\":\"2026-03-04T09:15:02Z\"}",
+                "{\"time\":200,\"message\":\"2026-03-04 09:15:02 expires OTHER\"}",
+                "{\"Date\":\"2026-03-04\",\"Time\":\"09:15:02\"}",
+                "{\"@timestamp\":\"2026-03-04T09:15:02Z\",\"message\":\"OTHER restored\"}",
+                "{\"log\":\"OTHER up\\n\",\"stream\":\"stdout\",\"time\":\"2026-03-04T09:15:02Z\"}",
+                "2026-03-04T09:15:02Z stdout F {\"time\":\"OTHER\"}",
+                "{\"date\":1772699999,\"log\":\"2026-03-04T09:15:02Z read later\"}",
+                "{\"date\":1772699999,\"log\":\"{\\\"ts\\\":1772615702}\"}",
+                "{\"date\":1772615702,\"log\":\"expires OTHER\"}",
+                "{\"date\":1772615702,\"log\":\"2026-03-04 17:15:02 in an unknown zone\"}",
+                "web-1 | {\"msg\":\"expires OTHER\",\"ts\":1772615702}"
+            })
     void prefersTheTimestampOfTheLine(String line) {
         assertThat(time(line)).isEqualTo(WRITTEN.toString());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-"03/04/2026 09:15:02 expires OTHER",
-"4/03/2026 9:15:02 AM expires OTHER",
-"03/04/2026, 9:15:02 am expires OTHER",
-"INFO 26/03/04 09:15:02 expires OTHER",
-"260304 091502 148 INFO expires OTHER",
-"09:15:02.123 [main] INFO expires OTHER",
-"[09:15:02 INF] expires OTHER",
-"04 mars 2026 09:15:02 expires OTHER",
-"{\"time\":\"03/04/2026 09:15:02\",\"msg\":\"expires OTHER\"}",
-"{\"message\":\"09:15:02 expires OTHER\"}"})
+    @ValueSource(
+            strings = {
+                "03/04/2026 09:15:02 expires OTHER",
+                "4/03/2026 9:15:02 AM expires OTHER",
+                "03/04/2026, 9:15:02 am expires OTHER",
+                "INFO 26/03/04 09:15:02 expires OTHER",
+                "260304 091502 148 INFO expires OTHER",
+                "09:15:02.123 [main] INFO expires OTHER",
+                "[09:15:02 INF] expires OTHER",
+                "04 mars 2026 09:15:02 expires OTHER",
+                "{\"time\":\"03/04/2026 09:15:02\",\"msg\":\"expires OTHER\"}",
+                "{\"message\":\"09:15:02 expires OTHER\"}"
+            })
     void doesNotReplaceAnUnreadableTimestampWithADateInTheMessage(String line) {
         LineParser parser = parser(ARRIVAL, "UTC");
         assertThat(time(parser, line)).isEqualTo("none");
@@ -280,26 +297,30 @@ class EventTimeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-"25/02/2026 21:15:02",
-"02/25/2026 21:15:02",
-"25-02-2026 21:15:02",
-"2/25/2026 9:15:02 PM",
-"25/02/2026, 9:15:02 pm"})
+    @ValueSource(
+            strings = {
+                "25/02/2026 21:15:02",
+                "02/25/2026 21:15:02",
+                "25-02-2026 21:15:02",
+                "2/25/2026 9:15:02 PM",
+                "25/02/2026, 9:15:02 pm"
+            })
     void readsADateThatIsValidInOnlyOneOrder(String line) {
         assertThat(time(line)).isEqualTo("2026-02-25T21:15:02Z");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-"{\"time\":0.123}",
-"{\"time\":200}",
-"{\"ts\":86400.5,\"timestamp\":0}",
-"{\"date\":20260304}",
-"{\"time\":3000000000}",
-"done time=15",
-"1234567890 logged in",
-"4155550123 called"})
+    @ValueSource(
+            strings = {
+                "{\"time\":0.123}",
+                "{\"time\":200}",
+                "{\"ts\":86400.5,\"timestamp\":0}",
+                "{\"date\":20260304}",
+                "{\"time\":3000000000}",
+                "done time=15",
+                "1234567890 logged in",
+                "4155550123 called"
+            })
     void doesNotTakeADurationOrAnIdForATime(String line) {
         assertThat(time(line)).isEqualTo("none");
     }

@@ -164,32 +164,66 @@ class LineParserTest {
         assertThat(
                         fields(
                                 "{\"host\":7,\"source\":\"s\",\"sourcetype\":\"t\",\"index\":1,\"_x\":1}"))
-                .isEqualTo(Map.of("host", "7", "_source", "s", "_sourcetype", "t", "extracted_index", 1L, "_x", 1L));
+                .isEqualTo(
+                        Map.of(
+                                "host",
+                                "7",
+                                "_source",
+                                "s",
+                                "_sourcetype",
+                                "t",
+                                "extracted_index",
+                                1L,
+                                "_x",
+                                1L));
         assertThat(fields("{\"host\":{\"name\":\"h\"}}"))
                 .isEqualTo(Map.of("host", "h", "host.name", "h"));
     }
 
     @Test
     void reservesOnlyTheBuiltInNames() {
-        assertThat(fields("_time=1 _raw=2 _source=3 _sourcetype=4 _UNIT=a trace-id=b @x=c --flag=d e@f=g"))
+        assertThat(
+                        fields(
+                                "_time=1 _raw=2 _source=3 _sourcetype=4 _UNIT=a trace-id=b @x=c"
+                                    + " --flag=d e@f=g"))
                 .isEqualTo(Map.of("_UNIT", "a", "trace-id", "b", "@x", "c"));
     }
 
     @Test
     void keepsTheOtherFieldsOfALineWithNanOrControlCharacters() {
-        assertThat(fields("{\"a\":NaN,\"b\":Infinity,\"c\":-Infinity,\"d\":[NaN],\"e\":\"x\ty\",\"f\":1}"))
-                .isEqualTo(Map.of("a", "NaN", "b", "Infinity", "c", "-Infinity", "d", "[NaN]", "e", "x\ty", "f", 1L));
+        assertThat(
+                        fields(
+                                "{\"a\":NaN,\"b\":Infinity,\"c\":-Infinity,\"d\":[NaN],\"e\":\"x"
+                                    + "\ty\",\"f\":1}"))
+                .isEqualTo(
+                        Map.of(
+                                "a",
+                                "NaN",
+                                "b",
+                                "Infinity",
+                                "c",
+                                "-Infinity",
+                                "d",
+                                "[NaN]",
+                                "e",
+                                "x\ty",
+                                "f",
+                                1L));
         assertThat(fields("{\"a\":Nope,\"f\":1}")).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "^[2m2025-03-04T09:15:02Z^[0m ^[31mERROR^[0m ^[36muser^[0m^[2m=^[0mu1 code=^[33m502^[0m",
-        "2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=#033[33m502#033[0m",
-        "{\"time\":\"^[2m2025-03-04T09:15:02Z\",\"^[1muser\":\"u1^[0m\",\"code\":\"\\u001b[33m502\"}",
-        "^[1m{^[34m\"time\"^[0m:\"2025-03-04T09:15:02Z\",\"user\":\"u1\",\"code\":\"502\"}^[0m",
-        "{\"log\":\"\\u001b[2m2025-03-04T09:15:02Z \\u001b[36muser\\u001b[0m=u1 code=502\\n\"}",
-        "{\"message\":\" #033[2m2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=502\"}"})
+    @ValueSource(
+            strings = {
+                "^[2m2025-03-04T09:15:02Z^[0m ^[31mERROR^[0m ^[36muser^[0m^[2m=^[0mu1"
+                    + " code=^[33m502^[0m",
+                "2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=#033[33m502#033[0m",
+                "{\"time\":\"^[2m2025-03-04T09:15:02Z\",\"^[1muser\":\"u1^[0m\",\"code\":\"\\u001b[33m502\"}",
+                "^[1m{^[34m\"time\"^[0m:\"2025-03-04T09:15:02Z\",\"user\":\"u1\",\"code\":\"502\"}^[0m",
+                "{\"log\":\"\\u001b[2m2025-03-04T09:15:02Z \\u001b[36muser\\u001b[0m=u1 code=502\\n"
+                    + "\"}",
+                "{\"message\":\" #033[2m2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=502\"}"
+            })
     void ignoresColours(String template) {
         String line = template.replace('^', '\033');
         assertThat(time(line, NOW)).isEqualTo("2025-03-04T09:15:02Z");
@@ -198,20 +232,24 @@ class LineParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "{\"log\":\"ESCAPED\\n\",\"stream\":\"stdout\",\"time\":\"2025-03-04T09:15:02Z\"}",
-        "{\"line\":\"ESCAPED\",\"source\":\"stderr\",\"tag\":\"4f2a\"}",
-        "{\"line\":OBJECT,\"source\":\"stdout\",\"tag\":\"4f2a\"}",
-        "4f2a OBJECT",
-        "2025-03-04T09:15:02.123456789Z stdout F OBJECT",
-        "{\"date\":1741079702.5,\"log\":\"2025-03-04T09:15:02Z stderr F ESCAPED\"}",
-        "{\"_SYSTEMD_UNIT\":\"app.service\",\"MESSAGE\":\"ESCAPED\"}",
-        "{\"host\":\"gw-1\",\"message\":\" ESCAPED\"}",
-        "<14>1 2025-03-04T09:15:02Z gw-1 app - - - OBJECT",
-        "Mar  4 09:15:02 gw-1 app[7]: @cee:OBJECT"})
+    @ValueSource(
+            strings = {
+                "{\"log\":\"ESCAPED\\n\",\"stream\":\"stdout\",\"time\":\"2025-03-04T09:15:02Z\"}",
+                "{\"line\":\"ESCAPED\",\"source\":\"stderr\",\"tag\":\"4f2a\"}",
+                "{\"line\":OBJECT,\"source\":\"stdout\",\"tag\":\"4f2a\"}",
+                "4f2a OBJECT",
+                "2025-03-04T09:15:02.123456789Z stdout F OBJECT",
+                "{\"date\":1741079702.5,\"log\":\"2025-03-04T09:15:02Z stderr F ESCAPED\"}",
+                "{\"_SYSTEMD_UNIT\":\"app.service\",\"MESSAGE\":\"ESCAPED\"}",
+                "{\"host\":\"gw-1\",\"message\":\" ESCAPED\"}",
+                "<14>1 2025-03-04T09:15:02Z gw-1 app - - - OBJECT",
+                "Mar  4 09:15:02 gw-1 app[7]: @cee:OBJECT"
+            })
     void opensTheJsonInsideAWrapper(String template) {
-        String object = "{\"level\":\"error\",\"http\":{\"status\":502},\"msg\":\"failed user=u1\"}";
-        String line = template.replace("OBJECT", object).replace("ESCAPED", object.replace("\"", "\\\""));
+        String object =
+                "{\"level\":\"error\",\"http\":{\"status\":502},\"msg\":\"failed user=u1\"}";
+        String line =
+                template.replace("OBJECT", object).replace("ESCAPED", object.replace("\"", "\\\""));
         assertThat(fields(line))
                 .containsEntry("level", "error")
                 .containsEntry("http.status", 502L)
@@ -222,7 +260,9 @@ class LineParserTest {
     @Test
     void prefersOuterNamesToInnerNames() {
         assertThat(fields("{\"hostname\":\"h\",\"level\":6,\"log\":\"level=error host=db a=1\"}"))
-                .containsEntry("level", 6L).containsEntry("host", "h").containsEntry("a", "1");
+                .containsEntry("level", 6L)
+                .containsEntry("host", "h")
+                .containsEntry("a", "1");
         assertThat(fields("2025-03-04T09:15:02Z stderr F a=1 {\"a\":2,\"stream\":3,\"b\":4}"))
                 .isEqualTo(Map.of("stream", "stderr", "a", "1", "b", 4L));
         assertThat(fields("sent body={\"level\":\"debug\"}")).doesNotContainKey("level");
@@ -239,7 +279,8 @@ class LineParserTest {
 
     @Test
     void appliesTheSameRulesToABulkDocument() {
-        event.reset("{\"_HOSTNAME\":\"h\",\"x\":NaN,\"log\":\"2025\\/03\\/04 09:15:02 level=error\"}");
+        event.reset(
+                "{\"_HOSTNAME\":\"h\",\"x\":NaN,\"log\":\"2025\\/03\\/04 09:15:02 level=error\"}");
         assertThat(FieldExtractor.json(event.rawBytes(), 0, event.rawLength(), event)).isTrue();
         long nanos = new LineParser(0, ZoneId.of("Asia/Tokyo")).finishDocument(event);
         assertThat(Instant.EPOCH.plusNanos(nanos)).isEqualTo("2025-03-04T00:15:02Z");
@@ -248,7 +289,10 @@ class LineParserTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
                     """
                     gw-1        | {"hostname":"gw-1","agent":{"hostname":"other"}}
                     gw-1        | {"host":{"hostname":"gw-1"}}
