@@ -29,6 +29,7 @@ public final class JsonCursor {
     }
 
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+    private static final long LOW_BITS = 0x0101010101010101L;
     private static final int DIGITS_ALWAYS_LONG = 18;
     private static final int DIGITS_ALWAYS_FINITE = 308;
 
@@ -42,8 +43,8 @@ public final class JsonCursor {
     private int textOffset;
     private int textLength;
 
-    /** False if the text is known to have no control character. */
-    private boolean mayHaveControls;
+    /** False if the text is known to have no ANSI escape sequence. */
+    private boolean mayHaveAnsi;
 
     public JsonCursor(byte[] input, int offset, int length) {
         this.input = input;
@@ -145,7 +146,7 @@ public final class JsonCursor {
 
     /** Removes ANSI escape sequences from the text of a name or a string. */
     void removeAnsi() {
-        if (!mayHaveControls || !ReadableText.hasAnsi(text, textOffset, textLength)) return;
+        if (!mayHaveAnsi || !ReadableText.hasAnsi(text, textOffset, textLength)) return;
         byte[] visible = ReadableText.withoutAnsi(text, textOffset, textLength);
         setText(visible, 0, visible.length);
     }
@@ -249,8 +250,9 @@ public final class JsonCursor {
         int from = position;
         for (int at = from; at < end && at <= input.length - Long.BYTES; at += Long.BYTES) {
             long word = ByteWords.get(input, at);
+            // The first test marks a quote, and the '#' that starts rsyslog's spelling of ESC.
             long marks =
-                    ByteWords.markEqual(word, '"')
+                    ByteWords.markEqual(word | LOW_BITS, '#')
                             | ByteWords.markEqual(word, '\\')
                             | ByteWords.markBelow(word, ' ');
             if (marks == 0) continue;
@@ -264,7 +266,7 @@ public final class JsonCursor {
     }
 
     /**
-     * Reads a string that has an escape or a control character, or ends in the last bytes of the
+     * Reads a string that has an escape, a control character or '#', or ends in the last bytes of the
      * array.
      */
     private void readStringByBytes() {
@@ -280,7 +282,7 @@ public final class JsonCursor {
                     setText(bytes, from, i - from);
                 }
                 position = i + 1;
-                mayHaveControls = true;
+                mayHaveAnsi = true;
                 return;
             } else if (next == '\\') {
                 escaped = true;
@@ -348,7 +350,7 @@ public final class JsonCursor {
         text = bytes;
         textOffset = offset;
         textLength = length;
-        mayHaveControls = false;
+        mayHaveAnsi = false;
     }
 
     private JsonSyntaxException expected(String what) {

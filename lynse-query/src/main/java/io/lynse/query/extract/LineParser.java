@@ -199,7 +199,7 @@ public final class LineParser {
     /** Returns the line that a runtime or Fluent Bit has wrapped. An object has its fields. */
     private @Nullable LogEvent wrappedLine(LogEvent event, boolean fromSplunkDriver, int depth) {
         LogEvent.Field line = event.find(fromSplunkDriver ? LINE : LOG);
-        if (line != null) return innerLine(event, line, depth);
+        if (line != null) return innerLine(line, depth);
         if (!fromSplunkDriver) return null;
         LogEvent object = innerEvent(depth).reset("");
         for (int i = 0; i < event.fieldCount(); i++) {
@@ -224,19 +224,13 @@ public final class LineParser {
                             || hasFieldMarks(text, from, from + message.length())
                             || (event.find(LogEvent.HOST) == null
                                     && LineHeader.mayStart(text, from, message.length()));
-            return isUseful ? innerLine(event, message, depth) : null;
+            return isUseful ? innerLine(message, depth) : null;
         }
         return null;
     }
 
-    private @Nullable LogEvent innerLine(LogEvent event, LogEvent.Field field, int depth) {
+    private @Nullable LogEvent innerLine(LogEvent.Field field, int depth) {
         if (field.type() != FieldType.STRING) return null;
-        // The JSON parser has removed real escape sequences, but not rsyslog's spelling of them.
-        if (ReadableText.hasAnsi(field.bytes(), field.offset(), field.length())) {
-            byte[] visible =
-                    ReadableText.withoutAnsi(field.bytes(), field.offset(), field.length());
-            event.set(field.name(), FieldType.STRING, visible, 0, visible.length);
-        }
         return innerEvent(depth).reset(field.bytes(), field.offset(), field.length());
     }
 
@@ -268,20 +262,18 @@ public final class LineParser {
         return value.equals("stdout") || value.equals("stderr");
     }
 
-    /** Returns whether the text can have a pair, an object or rsyslog's escape sequence. */
+    /** Returns whether the text can have a pair or an object. */
     private static boolean hasFieldMarks(byte[] text, int from, int to) {
         int at = from;
         for (; at < to && at <= text.length - Long.BYTES; at += Long.BYTES) {
             long word = ByteWords.get(text, at);
             long marks =
                     ByteWords.markEqual(word, '=')
-                            | ByteWords.markEqual(word, '{')
-                            | ByteWords.markEqual(word, '#');
+                            | ByteWords.markEqual(word, '{');
             if (marks != 0) return at + ByteWords.firstMarked(marks) < to;
         }
         return contains(text, at, to, '=')
-                || contains(text, at, to, '{')
-                || contains(text, at, to, '#');
+                || contains(text, at, to, '{');
     }
 
     private static boolean contains(byte[] text, int from, int to, char wanted) {

@@ -222,6 +222,7 @@ class LineParserTest {
                 "^[1m{^[34m\"time\"^[0m:\"2025-03-04T09:15:02Z\",\"user\":\"u1\",\"code\":\"502\"}^[0m",
                 "{\"log\":\"\\u001b[2m2025-03-04T09:15:02Z \\u001b[36muser\\u001b[0m=u1 code=502\\n"
                     + "\"}",
+                "{\"user\":\"#033[1mu1\",\"code\":\"502\",\"time\":\"2025-03-04T09:15:02Z\"}",
                 "{\"message\":\" #033[2m2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=502\"}"
             })
     void ignoresColours(String template) {
