@@ -266,8 +266,8 @@ public final class JsonCursor {
     }
 
     /**
-     * Reads a string that has an escape, a control character or '#', or ends in the last bytes of the
-     * array.
+     * Reads a string that has an escape, a control character or '#', or ends in the last bytes of
+     * the array.
      */
     private void readStringByBytes() {
         byte[] bytes = input;

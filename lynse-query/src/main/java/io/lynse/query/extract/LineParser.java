@@ -267,13 +267,10 @@ public final class LineParser {
         int at = from;
         for (; at < to && at <= text.length - Long.BYTES; at += Long.BYTES) {
             long word = ByteWords.get(text, at);
-            long marks =
-                    ByteWords.markEqual(word, '=')
-                            | ByteWords.markEqual(word, '{');
+            long marks = ByteWords.markEqual(word, '=') | ByteWords.markEqual(word, '{');
             if (marks != 0) return at + ByteWords.firstMarked(marks) < to;
         }
-        return contains(text, at, to, '=')
-                || contains(text, at, to, '{');
+        return contains(text, at, to, '=') || contains(text, at, to, '{');
     }
 
     private static boolean contains(byte[] text, int from, int to, char wanted) {

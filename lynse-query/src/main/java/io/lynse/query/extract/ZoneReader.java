@@ -69,7 +69,7 @@ final class ZoneReader {
             boolean secondsFollow = in.peek(0) == ':' && isDigit(in.peek(1));
             accepted =
                     !(sign < 0 && secondsFollow && !isDigit(in.peek(3)))
-                            && (digits == 2 || !spaced);
+                            && (digits == 2 || !spaced || sign > 0);
         } else {
             // Only a zone has a leading zero, but "-10 items" is a number.
             accepted =

@@ -185,7 +185,7 @@ class LineParserTest {
         assertThat(
                         fields(
                                 "_time=1 _raw=2 _source=3 _sourcetype=4 _UNIT=a trace-id=b @x=c"
-                                    + " --flag=d e@f=g"))
+                                        + " --flag=d e@f=g"))
                 .isEqualTo(Map.of("_UNIT", "a", "trace-id", "b", "@x", "c"));
     }
 
@@ -194,7 +194,7 @@ class LineParserTest {
         assertThat(
                         fields(
                                 "{\"a\":NaN,\"b\":Infinity,\"c\":-Infinity,\"d\":[NaN],\"e\":\"x"
-                                    + "\ty\",\"f\":1}"))
+                                        + "\ty\",\"f\":1}"))
                 .isEqualTo(
                         Map.of(
                                 "a",
@@ -216,12 +216,12 @@ class LineParserTest {
     @ValueSource(
             strings = {
                 "^[2m2025-03-04T09:15:02Z^[0m ^[31mERROR^[0m ^[36muser^[0m^[2m=^[0mu1"
-                    + " code=^[33m502^[0m",
+                        + " code=^[33m502^[0m",
                 "2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=#033[33m502#033[0m",
                 "{\"time\":\"^[2m2025-03-04T09:15:02Z\",\"^[1muser\":\"u1^[0m\",\"code\":\"\\u001b[33m502\"}",
                 "^[1m{^[34m\"time\"^[0m:\"2025-03-04T09:15:02Z\",\"user\":\"u1\",\"code\":\"502\"}^[0m",
                 "{\"log\":\"\\u001b[2m2025-03-04T09:15:02Z \\u001b[36muser\\u001b[0m=u1 code=502\\n"
-                    + "\"}",
+                        + "\"}",
                 "{\"user\":\"#033[1mu1\",\"code\":\"502\",\"time\":\"2025-03-04T09:15:02Z\"}",
                 "{\"message\":\" #033[2m2025-03-04T09:15:02Z #033[36muser#033[0m=u1 code=502\"}"
             })
