@@ -19,6 +19,8 @@ public final class BodyScanner {
     /** The buffer, a copy with repaired UTF-8, and the values that are decoded from it. */
     private static final int HEAP_PER_BUFFER_BYTE = 4;
 
+    private static final int INDENTATION_BYTES_MAX = 1024;
+
     private final InputStream in;
     private final RequestMemory memory;
     private byte[] buffer = new byte[INITIAL_BYTES];
@@ -28,6 +30,10 @@ public final class BodyScanner {
     private boolean overflowed;
     private byte lineEnd; // 0 until the first line is read
     private @Nullable TextSlice piece;
+    private final byte[] indentation = new byte[INDENTATION_BYTES_MAX];
+    private int indentationLength;
+    private int precedingLineEnds;
+    private int trimmedEnd;
 
     public BodyScanner(InputStream in, RequestMemory memory) {
         this.in = in;
@@ -46,18 +52,55 @@ public final class BodyScanner {
     /** Advances to the next line that is not blank, and trims it. Returns false at the end. */
     public boolean nextLine() throws IOException {
         if (lineEnd == 0) lineEnd = detectLineEnd();
-        while (peekToken() >= 0) {
+        while (skipToLine()) {
             do {
                 position = indexOfNewline();
             } while (position == end && fill(2 * IngestLimits.LINE_BYTES_MAX));
             // Concatenated files have a byte-order mark at the start of each file.
             if (!overflowed && startsWithByteOrderMark()) pieceStart += 3;
             var line = new TextSlice(buffer, pieceStart, position - pieceStart).trim();
+            trimmedEnd = line.offset() + line.length();
             boolean tooLong = overflowed || line.length() > IngestLimits.LINE_BYTES_MAX;
             piece = tooLong ? null : line.repair();
             if (tooLong || line.length() > 0) return true;
         }
         return false;
+    }
+
+    /** Returns the spaces and tabs that were trimmed from the start of the current line. */
+    TextSlice indentation() {
+        return new TextSlice(indentation, 0, indentationLength);
+    }
+
+    /** Returns the number of line ends between the previous line and the current line. */
+    int precedingLineEnds() {
+        return precedingLineEnds;
+    }
+
+    /** Returns the number of spaces that were trimmed from the end of the current line. */
+    int trailingSpaces() {
+        int i = trimmedEnd;
+        while (i < position && buffer[i] == ' ') i++;
+        return i - trimmedEnd;
+    }
+
+    /** Skips whitespace, and records its layout. Returns false at the end. */
+    private boolean skipToLine() throws IOException {
+        overflowed = false;
+        indentationLength = 0;
+        precedingLineEnds = 0;
+        for (; ; position++) {
+            pieceStart = position;
+            if (position == end && !fill(INITIAL_BYTES)) return false;
+            byte next = buffer[position];
+            if (!TextSlice.isSpace(next)) return true;
+            if (next == '\n' || next == lineEnd) {
+                precedingLineEnds++;
+                indentationLength = 0;
+            } else if (next != '\r' && indentationLength < indentation.length) {
+                indentation[indentationLength++] = next;
+            }
+        }
     }
 
     /**

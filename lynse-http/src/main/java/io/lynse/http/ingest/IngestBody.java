@@ -20,7 +20,11 @@ final class IngestBody extends InputStream {
             List.of("X-Index", "X-Host", "X-Source", "X-Source-Type");
 
     /** These count only if present, so that other requests have the digest of release 0.2.0. */
-    private static final List<String> OPTION_HEADERS = List.of(IngestOptions.TIMEZONE_HEADER);
+    private static final List<String> OPTION_HEADERS =
+            List.of(
+                    IngestOptions.TIMEZONE_HEADER,
+                    IngestOptions.MULTILINE_HEADER,
+                    LineEvents.CONTEXT_HEADER);
 
     private final InputStream in;
     private final @Nullable MessageDigest digest;

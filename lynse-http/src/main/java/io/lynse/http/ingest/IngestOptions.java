@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Locale;
 
 /**
  * Reads the options that change how a body is parsed. Each option is a header and a query
@@ -18,6 +19,7 @@ import java.time.ZoneOffset;
  */
 final class IngestOptions {
     static final String TIMEZONE_HEADER = "X-Timezone";
+    static final String MULTILINE_HEADER = "X-Multiline";
 
     private IngestOptions() {}
 
@@ -33,6 +35,24 @@ final class IngestOptions {
         } catch (IllegalArgumentException unknown) {
             throw LogErrors.validation("timezone: " + unknown.getMessage());
         }
+    }
+
+    /**
+     * Returns whether continuation lines are joined to their first line.
+     *
+     * @throws HttpRejection if the value is neither true nor false
+     */
+    static boolean multiline(HttpServletRequest http) {
+        String value = value(http, MULTILINE_HEADER, "multiline");
+        if (value == null) {
+            // The parameter needs no value.
+            return new QueryParameters(http.getQueryString()).textOrNull("multiline") != null;
+        }
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "true", "1" -> true;
+            case "false", "0" -> false;
+            default -> throw LogErrors.validation("multiline must be true or false.");
+        };
     }
 
     private static @Nullable String value(

@@ -112,7 +112,7 @@ public final class IngestRequest {
 
     /** Adds the events of a body that consists of lines. */
     public void addLines(EventOrigin origin) throws IOException {
-        new LineEvents(this, origin).read(scanText());
+        new LineEvents(this, origin, http).read(scanText(), response);
     }
 
     /** Starts an event with the given raw line. The caller sets its fields, and then adds it. */

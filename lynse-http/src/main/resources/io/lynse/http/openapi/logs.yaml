@@ -6,12 +6,23 @@ Log ingest:
       {event: {anyOf: [string, object], example: paid n=1}, time~: {anyOf: [number, string]}, index~: string, host~: string,
        source~: string, sourcetype~: string, fields~: object}
   shared:
-    - &origin {<<: *idempotent, X-Index~: {<<: *name, example: main}, X-Host~: string, X-Source~: string, X-Source-Type~: string}
+    - &timezone {type: string, example: Europe/Berlin, description: "The zone of times that have none: an IANA name or an offset. The default is UTC."}
+    - &multiline {type: boolean, default: false, description: Joins continuation lines to their first line.}
+    - &origin {<<: *idempotent, X-Index~: {<<: *name, example: main}, X-Host~: string, X-Source~: string, X-Source-Type~: string, X-Timezone~: *timezone}
     - &lines {text/plain: {type: string, example: "level=ERROR status=500"}}
-    - &accepted {data: {accepted: integer, failed: integer}, meta~: object}
+    - &accepted {data: {accepted: integer, failed: integer}, meta~: {first_failure~: string, without_timestamp~: integer}}
   routes:
-    POST /api/v1/ingest: {summary: Store events, headers: *origin, body: [LogItem], json: *accepted}
-    POST /api/v1/ingest/raw: {summary: Store one event per line, headers: *origin, consumes: *lines, json: *accepted}
+    POST /api/v1/ingest: {summary: Store events, headers: *origin, query: {timezone~: *timezone}, body: [LogItem], json: *accepted}
+    POST /api/v1/ingest/raw:
+      summary: Store one event per line
+      description: A continuation line, such as a line of a stack trace, takes the time and the host of its first line.
+      headers:
+        <<: *origin
+        X-Multiline: *multiline
+        X-Lynse-Line-Context~: {type: string, description: The value of this header in the response to the previous lines of the same log.}
+      query: {timezone~: *timezone, multiline: *multiline}
+      consumes: *lines
+      json: *accepted
 
 Log queries:
   description: Every node responds for the whole cluster.

@@ -4,6 +4,7 @@ import static io.lynse.http.TestServer.body;
 import static io.lynse.http.TestServer.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -11,12 +12,17 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -25,6 +31,7 @@ import java.util.zip.GZIPOutputStream;
 class IngestRoutesIT {
     private static final String RAW = "/api/v1/ingest/raw";
     private static final String ITEMS = "/api/v1/ingest";
+    private static final String CONTEXT = LineEvents.CONTEXT_HEADER;
 
     @AutoClose
     private static final IngestFixture LOGS =
@@ -115,6 +122,121 @@ class IngestRoutesIT {
         LOGS.post(RAW, lines, "Idempotency-Key", "k", "X-Index", "other");
         assertThat(LOGS.digests.get(1)).isEqualTo(LOGS.digests.get(0));
         assertThat(LOGS.digests.subList(1, 4)).doesNotHaveDuplicates();
+    }
+
+    private static List<Object> stored(String field) {
+        return LOGS.events.stream().map(event -> event.getOrDefault(field, "")).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"+08:00", "%2B08:00", "UTC+8", "+8:00", "Asia/Shanghai", "asia/shanghai"})
+    void theSendersZoneAppliesToTimesWithoutOne(String zone) {
+        LOGS.post(RAW + "?timezone=" + zone, "2026-03-04 09:00:00 a\n2026-03-04T09:00:00Z b");
+        assertThat(stored("_time")).containsExactly("2026-03-04T01:00:00Z", "2026-03-04T09:00:00Z");
+    }
+
+    static List<Arguments> protocols() {
+        return List.of(
+                arguments(RAW, "%s"),
+                arguments(ITEMS, "[{\"event\":\"%s\"}]"),
+                arguments("/services/collector/raw", "%s"),
+                arguments("/services/collector", "{\"event\":\"%s\"}"),
+                arguments("/_bulk", "{\"index\":{}}\n{\"time\":\"%s\"}\n"),
+                arguments(
+                        "/v1/logs",
+                        "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[{\"body\":{\"stringValue\":\"%s\"}}]}]}]}"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("protocols")
+    void everyProtocolChecksTheZoneAndCountsArrivalTimes(String path, String template) {
+        String body = template.replace("%s", "no time");
+        var refused =
+                LOGS.post(path, body, "Content-Type", "application/json", "X-Timezone", "Mars");
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(text(refused) + refused.headers().map()).contains("Mars");
+        assertThat(LOGS.events).isEmpty();
+        var response = LOGS.post(path, body, "Content-Type", "application/json");
+        assertThat(response.headers().firstValue("X-Lynse-Without-Timestamp")).hasValue("1");
+    }
+
+    @Test
+    void theBodyCountsArrivalTimesButNotInheritedTimes() {
+        var response = LOGS.post(RAW, "banner\n2026-03-04 09:00:00 a\n\tat b\n{\"c\":1}");
+        assertThat(body(response).at("/meta/without_timestamp").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void onlyOptionsThatArePresentChangeTheDigest() throws NoSuchAlgorithmException {
+        LOGS.post(RAW, "a", "Idempotency-Key", "k");
+        LOGS.post(RAW, "a", "Idempotency-Key", "k", "X-Timezone", "+01:00");
+        LOGS.post(RAW, "a", "Idempotency-Key", "k", "X-Multiline", "true");
+        LOGS.post(RAW, "a", "Idempotency-Key", "k", CONTEXT, "1.0.1.0.0.");
+        byte[] released =
+                MessageDigest.getInstance("SHA-256")
+                        .digest((RAW + "\n\n\n\n\n\na").getBytes(StandardCharsets.UTF_8));
+        assertThat(LOGS.digests)
+                .hasSize(4)
+                .doesNotHaveDuplicates()
+                .startsWith(ByteBuffer.wrap(released).getLong() | 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RAW, "/services/collector/raw"})
+    void continuationLinesTakeTheTimeAndHostAcrossRequests(String path) {
+        var first = LOGS.post(path, "2026-03-04 09:15:02.120 ERROR host=web-01 failed\n\tat a.B");
+        String context = first.headers().firstValue(CONTEXT).orElseThrow();
+        LOGS.post(path, "Caused by: host=db expired at 2020-01-01 00:00:00", CONTEXT, context);
+        assertThat(stored("_time")).hasSize(3).containsOnly("2026-03-04T09:15:02.120Z");
+        assertThat(stored("host")).containsOnly("web-01");
+    }
+
+    @Test
+    void refusesInvalidLineOptions() {
+        assertRefused(LOGS.post(RAW, "a", CONTEXT, "x"), 400, "VALIDATION_ERROR");
+        assertRefused(LOGS.post(RAW + "?multiline=java", "a"), 400, "VALIDATION_ERROR");
+    }
+
+    @Test
+    void joinsATraceWithItsLayoutAndTheFieldsOfItsFirstLine() {
+        String trace =
+                "2026-03-04 09:15:02 n=1\npanic: n=2\n\ngoroutine 1 [running]:\n\t main.go:3";
+        String next = "2026-03-04 09:15:03 n=3";
+        LOGS.post(RAW, (trace + "\n\n" + next).replace("\n", "\r\n"), "X-Multiline", "true");
+        assertThat(stored("_raw")).containsExactly(trace, next);
+        assertThat(stored("n")).containsExactly("1", "3");
+    }
+
+    @Test
+    void splitsAJoinedEventAtTheLineLimit() {
+        String trace = "2026-03-04 09:15:02 host=h" + ("\n" + "x".repeat(1000)).repeat(1500);
+        LOGS.post(RAW + "?multiline", trace);
+        assertThat(stored("_time")).containsExactly("2026-03-04T09:15:02Z", "2026-03-04T09:15:02Z");
+        assertThat(stored("host")).containsOnly("h");
+        assertThat(stored("_raw").getFirst() + "\n" + stored("_raw").getLast()).isEqualTo(trace);
+    }
+
+    @Test
+    void joinsTheOutputOfContainersAndRestoresSplitLines() {
+        String cri = "2026-03-04T09:15:02Z stderr ";
+        String docker = "{\"log\":\"%s\",\"stream\":\"stdout\",\"time\":\"2026-03-04T09:15:03Z\"}";
+        String piece = "x".repeat(16 << 10);
+        LOGS.post(
+                RAW + "?multiline=true",
+                String.join(
+                        "\n",
+                        cri + "P could ",
+                        cri + "F not save",
+                        cri + "F \tat a.B",
+                        docker.replace("%s", piece),
+                        docker.replace("%s", "y\\n"),
+                        docker.replace("%s", "next\\n")));
+        assertThat(stored("_raw"))
+                .containsExactly(
+                        cri + "P could not save\n" + cri + "F \tat a.B",
+                        docker.replace("%s", piece + "y\\n"),
+                        docker.replace("%s", "next\\n"));
     }
 
     @Test
