@@ -26,6 +26,7 @@ import java.util.Map;
 class LogCommandsIT {
 
     private static final String INGEST = "/api/v1/ingest/raw";
+    private static final String ITEMS = "/api/v1/ingest";
     private static final String QUERY = "/api/v1/query";
     private static final String STREAM = "/api/v1/query/stream";
     private static final String TAIL = "/api/v1/tail";
@@ -132,6 +133,71 @@ class LogCommandsIT {
         assertThat(run("ingest", file, file + ".missing")).isEqualTo(1);
         assertThat(server.requests()).isEmpty();
         assertThat(err.toString()).contains("app.log.missing");
+    }
+
+    @Test
+    void ingestPassesTheLineContextToTheNextBatchOfTheSameFile() throws IOException {
+        Files.writeString(Path.of(file), "line\n".repeat(10_001));
+        server.on(
+                INGEST,
+                _ ->
+                        server.requests().size() == 2
+                                ? response(503, "busy")
+                                : stored("c" + server.requests().size()));
+
+        assertThat(run("ingest", file, file)).isZero();
+
+        assertThat(server.requests())
+                .extracting(request -> request.headers().get("X-lynse-line-context"))
+                .containsExactly(null, "c1", "c1", null, "c4");
+        assertThat(out.toString()).contains("4 without a timestamp");
+    }
+
+    @Test
+    void ingestSendsTheZoneAndTheJoinOption() {
+        server.on(INGEST, _ -> stored("c"));
+        assertThat(run("ingest", file, "--timezone=asia/tokyo", "--multiline")).isZero();
+        assertThat(server.requests().getLast().headers())
+                .containsEntry("X-timezone", "Asia/Tokyo")
+                .containsEntry("X-multiline", "true");
+        assertThat(run("ingest", file, "--timezone=Mars/Olympus")).isEqualTo(2);
+        assertThat(err.toString()).contains("Mars/Olympus");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--timezone=+08:00", "--multiline"})
+    void ingestSendsNoEventToAServerThatWouldIgnoreAnOption(String option) {
+        respond(INGEST, 200, "{\"data\":{\"accepted\":0,\"failed\":0}}");
+        assertThat(run("ingest", file, option)).isEqualTo(1);
+        assertThat(server.requests()).extracting(Request::text).containsExactly("");
+    }
+
+    @Test
+    void ingestSendsRowsAsItemsAndNamesTheLineOfABadRow() throws IOException {
+        Files.writeString(
+                Path.of(file),
+                "\uFEFF_time,_raw,host\n1700000000,a b,h\n1700000001,\"c,h\n1700000002,d,\n");
+        server.on(ITEMS, _ -> stored("c"));
+
+        assertThat(run("ingest", file)).isEqualTo(1);
+
+        assertThat(server.requests())
+                .extracting(Request::text)
+                .containsExactly(
+                        """
+                        [{"event":"a b","time":"2023-11-14T22:13:20Z","fields":{"_time":"1700000000","host":"h"}},\
+                        {"event":"d","time":"2023-11-14T22:13:22Z","fields":{"_time":"1700000002"}}]\
+                        """);
+        assertThat(err.toString()).contains("app.log, line 3");
+    }
+
+    @Test
+    void ingestOfRowsStopsAtAPermanentError() throws IOException {
+        Files.writeString(Path.of(file), "time,message\n" + "1700000000,a\n".repeat(20_001));
+        respond(ITEMS, 401, "{\"error\":{\"code\":\"INVALID_TOKEN\",\"message\":\"wrong key\"}}");
+        assertThat(run("ingest", file)).isEqualTo(1);
+        assertThat(server.requests()).hasSize(1);
+        assertThat(err.toString()).contains("INVALID_TOKEN", "lines 2 to 10001");
     }
 
     @Test
@@ -270,6 +336,13 @@ class LogCommandsIT {
 
     private void respond(String path, int status, String body) {
         server.on(path, _ -> response(status, body));
+    }
+
+    private static Response stored(String lineContext) {
+        return new Response(
+                200,
+                "{\"data\":{\"accepted\":1,\"failed\":0}}".getBytes(StandardCharsets.UTF_8),
+                Map.of("X-Lynse-Without-Timestamp", "1", "X-Lynse-Line-Context", lineContext));
     }
 
     private static Response response(int status, String body) {

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -38,8 +39,40 @@ public final class LogsClient implements AutoCloseable {
 
     private static final int ERROR_BYTES_MAX = 1 << 16;
 
-    /** The numbers of lines that the server stored and rejected. */
-    public record IngestCounts(long accepted, long failed) {}
+    /** Passes the time and host of a log's last lines from a response to the next request. */
+    public static final String LINE_CONTEXT_HEADER = "X-Lynse-Line-Context";
+
+    /** The native ingest routes. */
+    public enum IngestRoute {
+        LINES("/ingest/raw", "text/plain; charset=utf-8"),
+        ITEMS("/ingest", "application/json");
+
+        private final String path;
+        private final String contentType;
+
+        IngestRoute(String path, String contentType) {
+            this.path = path;
+            this.contentType = contentType;
+        }
+    }
+
+    /**
+     * The server's response to a batch. Release 0.2.0 returns only the first two values.
+     *
+     * @param withoutTimestamp the number of accepted events that got the arrival time
+     * @param lineContext the value of {@link #LINE_CONTEXT_HEADER}
+     */
+    public record IngestResult(
+            long accepted,
+            long failed,
+            OptionalLong withoutTimestamp,
+            @Nullable String lineContext) {
+
+        /** Returns whether the server is too old to apply a time zone or to join lines. */
+        public boolean ignoresOptions() {
+            return withoutTimestamp.isEmpty();
+        }
+    }
 
     private final URI base;
     private final @Nullable String apiKey;
@@ -70,19 +103,29 @@ public final class LogsClient implements AutoCloseable {
     }
 
     /**
-     * Stores one event per line. A repeated call with the same key stores nothing twice.
+     * Stores a batch of events. A repeated call with the same key stores nothing twice.
      *
      * @param headers for example {@code X-Index}
      */
-    public IngestCounts ingest(byte[] lines, Map<String, String> headers, String idempotencyKey) {
+    public IngestResult ingest(
+            IngestRoute route, byte[] batch, Map<String, String> headers, String idempotencyKey) {
         HttpRequest.Builder request =
-                request("/ingest/raw", INGEST_TIMEOUT)
-                        .header("Content-Type", "text/plain; charset=utf-8")
+                request(route.path, INGEST_TIMEOUT)
+                        .header("Content-Type", route.contentType)
                         .header("Idempotency-Key", idempotencyKey)
-                        .POST(BodyPublishers.ofByteArray(lines));
+                        .POST(BodyPublishers.ofByteArray(batch));
         headers.forEach(request::header);
-        JsonNode data = data(request.build());
-        return new IngestCounts(data.path("accepted").asLong(0), data.path("failed").asLong(0));
+        try {
+            HttpResponse<InputStream> response = send(request.build());
+            JsonNode json = envelope(response);
+            return new IngestResult(
+                    json.at("/data/accepted").asLong(0),
+                    json.at("/data/failed").asLong(0),
+                    response.headers().firstValueAsLong("X-Lynse-Without-Timestamp"),
+                    response.headers().firstValue(LINE_CONTEXT_HEADER).orElse(null));
+        } catch (IOException failure) {
+            throw LogRequestException.ofConnection(base, failure);
+        }
     }
 
     /** Runs a query and returns the {@code data} of the response. */
@@ -95,7 +138,7 @@ public final class LogsClient implements AutoCloseable {
      */
     public void stream(Map<String, ?> parameters, Predicate<JsonNode> rows) {
         try (var lines =
-                new ResponseLines(send(post("/query/stream", parameters)), QUERY_TIMEOUT)) {
+                new ResponseLines(send(post("/query/stream", parameters)).body(), QUERY_TIMEOUT)) {
             while (true) {
                 String line = lines.next();
                 if (line.isEmpty()) continue;
@@ -119,7 +162,7 @@ public final class LogsClient implements AutoCloseable {
     public void tail(String query, int count, String from, BiPredicate<String, JsonNode> messages) {
         String path = "/tail?q=" + encode(query) + "&count=" + count + "&from=" + encode(from);
         HttpRequest request = request(path, QUERY_TIMEOUT).GET().build();
-        try (var lines = new ResponseLines(send(request), TAIL_TIMEOUT)) {
+        try (var lines = new ResponseLines(send(request).body(), TAIL_TIMEOUT)) {
             String name = "";
             while (true) {
                 String line = lines.next();
@@ -153,17 +196,24 @@ public final class LogsClient implements AutoCloseable {
     }
 
     private JsonNode data(HttpRequest request) {
-        try (InputStream body = send(request)) {
-            String text = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            JsonNode data = parse(text).path("data");
-            if (!data.isObject()) throw LogRequestException.ofUnexpectedBody(base, text);
-            return data;
+        try {
+            return envelope(send(request)).path("data");
         } catch (IOException failure) {
             throw LogRequestException.ofConnection(base, failure);
         }
     }
 
-    private InputStream send(HttpRequest request) throws IOException {
+    private JsonNode envelope(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
+            String text = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+            JsonNode json = parse(text);
+            if (!json.path("data").isObject())
+                throw LogRequestException.ofUnexpectedBody(base, text);
+            return json;
+        }
+    }
+
+    private HttpResponse<InputStream> send(HttpRequest request) throws IOException {
         HttpResponse<InputStream> response;
         try {
             response = http.send(request, BodyHandlers.ofInputStream());
@@ -171,7 +221,7 @@ public final class LogsClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
         }
-        if (response.statusCode() == 200) return response.body();
+        if (response.statusCode() == 200) return response;
         String seconds = response.headers().firstValue("Retry-After").orElse("");
         try (InputStream body = response.body()) {
             throw LogRequestException.ofResponse(

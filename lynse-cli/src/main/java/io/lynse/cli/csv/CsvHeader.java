@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 record CsvHeader(char delimiter, long line, long firstDataLine, List<HeaderCell> cells) {
 
     private static final int SEARCHED_RECORDS = 50;
-    private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t ]*\\R");
+    static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t ]*\\R");
     private static final Pattern VECTOR_START = Pattern.compile("[\\[({]|[-+−]?[.,]?[0-9]");
 
     /** A higher rank means more evidence that the row is the header. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
@@ -26,7 +27,7 @@ final class CsvRecords implements Closeable {
     static final int COLUMNS_MAX = 20_000;
     private static final int RECORD_CHARS_MAX = 16 << 20;
 
-    private final TextFile text;
+    private final LineErrors text;
     private final long skippedLines;
     private final CsvReader<CsvRecord> reader;
     private final Iterator<CsvRecord> records;
@@ -34,11 +35,14 @@ final class CsvRecords implements Closeable {
 
     /** Starts at a line. The text before that line need not be valid CSV. */
     CsvRecords(TextFile text, char delimiter, long firstLine) throws IOException {
+        this(skipLines(text.open(), firstLine - 1), delimiter, firstLine, text::error);
+    }
+
+    /** Reads text whose first line has the given number. */
+    CsvRecords(Reader in, char delimiter, long firstLine, LineErrors text) {
         this.text = text;
         this.skippedLines = firstLine - 1;
         this.nextLine = firstLine;
-        BufferedReader in = text.open();
-        skipLines(in, skippedLines);
         this.reader =
                 CsvReader.builder()
                         .fieldSeparator(delimiter)
@@ -99,13 +103,14 @@ final class CsvRecords implements Closeable {
         return (cell + ".").lines().count() - 1;
     }
 
-    private static void skipLines(BufferedReader in, long count) throws IOException {
+    private static Reader skipLines(BufferedReader in, long count) throws IOException {
         for (long line = 0; line < count; line++) {
             int c = in.read();
             while (c >= 0 && c != '\n' && c != '\r') c = in.read();
-            if (c < 0) return;
+            if (c < 0) break;
             in.mark(1);
             if (c == '\r' && in.read() != '\n') in.reset();
         }
+        return in;
     }
 }

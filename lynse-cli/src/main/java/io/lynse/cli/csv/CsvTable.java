@@ -114,7 +114,7 @@ final class CsvTable {
                 roles.fields().stream().filter(column -> type(column) == CellType.NUMBER);
         var marks =
                 DecimalMarks.of(
-                        text,
+                        text::error,
                         header.delimiter(),
                         Stream.concat(components.stream(), numericFields)
                                 .map(profiles::get)

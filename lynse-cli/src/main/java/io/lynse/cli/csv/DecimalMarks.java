@@ -4,7 +4,6 @@ import static io.lynse.cli.rowfile.RowFileException.quote;
 
 import io.lynse.cli.csv.ColumnProfile.Example;
 import io.lynse.cli.rowfile.RowFileException;
-import io.lynse.cli.rowfile.TextFile;
 
 import java.util.Collection;
 
@@ -14,9 +13,9 @@ import java.util.Collection;
  *
  * @param fileHasPoint whether any numeric column has a cell that requires a decimal point
  */
-record DecimalMarks(TextFile text, char delimiter, boolean fileHasPoint, boolean fileHasComma) {
+record DecimalMarks(LineErrors text, char delimiter, boolean fileHasPoint, boolean fileHasComma) {
 
-    static DecimalMarks of(TextFile text, char delimiter, Collection<ColumnProfile> numeric) {
+    static DecimalMarks of(LineErrors text, char delimiter, Collection<ColumnProfile> numeric) {
         return new DecimalMarks(
                 text,
                 delimiter,

@@ -2,14 +2,18 @@ package io.lynse.cli.ingest;
 
 import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
-import io.lynse.cli.client.LogsClient.IngestCounts;
+import io.lynse.cli.client.LogsClient.IngestResult;
+import io.lynse.cli.client.LogsClient.IngestRoute;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Sends batches of lines. All attempts of a batch share one idempotency key. */
+/** Sends batches of events. All attempts of a batch share one idempotency key. */
 public final class BatchSender {
 
     private static final long BACKOFF_MILLIS_MIN = 100;
@@ -37,18 +41,26 @@ public final class BatchSender {
         this.warnings = warnings;
     }
 
+    /** Sends lines that continue no earlier batch. */
+    public IngestResult send(byte[] lines) {
+        return send(IngestRoute.LINES, lines, null);
+    }
+
     /**
-     * Returns when the server has acknowledged the lines.
+     * Returns when the server has acknowledged the batch.
      *
+     * @param lineContext from the response to the previous batch of the same log
      * @throws LogRequestException a permanent failure, or the last failure before the timeout
      */
-    public IngestCounts send(byte[] lines) {
+    IngestResult send(IngestRoute route, byte[] batch, @Nullable String lineContext) {
+        var batchHeaders = new HashMap<>(headers);
+        if (lineContext != null) batchHeaders.put(LogsClient.LINE_CONTEXT_HEADER, lineContext);
         String key = UUID.randomUUID().toString();
         long deadlineNanos = 0;
         long backoffMillis = BACKOFF_MILLIS_MIN;
         for (boolean first = true; ; first = false) {
             try {
-                return client.ingest(lines, headers, key);
+                return client.ingest(route, batch, batchHeaders, key);
             } catch (LogRequestException failure) {
                 if (first) deadlineNanos = System.nanoTime() + retryTimeout.toNanos();
                 long remainingMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;

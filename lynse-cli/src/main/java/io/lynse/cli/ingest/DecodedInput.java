@@ -17,7 +17,7 @@ import java.util.zip.GZIPInputStream;
 
 /**
  * Reads a log file or pipe as chunks of UTF-8. The compression and the encoding are detected from
- * the first bytes. Invalid UTF-8 passes unchanged, and the server replaces it.
+ * the first bytes. Invalid UTF-8 passes unchanged, for {@link Utf8Fallback}.
  */
 public final class DecodedInput implements AutoCloseable {
 
@@ -50,11 +50,12 @@ public final class DecodedInput implements AutoCloseable {
     /**
      * Waits for the first bytes of the source, and detects their format.
      *
+     * @param encoding replaces the detected encoding
      * @throws IOException also if the source is an archive or has an unsupported compression
      */
-    static DecodedInput open(InputStream source) throws IOException {
+    static DecodedInput open(InputStream source, @Nullable Charset encoding) throws IOException {
         Decompressed input = decompress(source, "Extract the text and pipe it to lynse ingest -");
-        return new DecodedInput(input.bytes(), input.charset());
+        return new DecodedInput(input.bytes(), encoding != null ? encoding : input.charset());
     }
 
     /**
@@ -78,7 +79,7 @@ public final class DecodedInput implements AutoCloseable {
             String hex = HexFormat.of().formatHex(head);
             if (!hex.startsWith("1f8b")) {
                 rejectUnsupported(hex, advice);
-                return new Decompressed(in, charset(hex));
+                return new Decompressed(in, charset(hex, head));
             }
             in = new GZIPInputStream(in, CHUNK_BYTES);
         }
@@ -127,12 +128,18 @@ public final class DecodedInput implements AutoCloseable {
     }
 
     // A byte-order mark is decoded like any other character. LineBatcher removes it.
-    private static Charset charset(String hex) {
+    private static Charset charset(String hex, byte[] head) {
         if (hex.startsWith("fffe0000")) return StandardCharsets.UTF_32LE;
         if (hex.startsWith("0000feff")) return StandardCharsets.UTF_32BE;
         // Without a mark, UTF-16 is recognized by two leading ASCII characters.
         if (hex.matches("(fffe|((?!00)[0-7].00){2}).*")) return StandardCharsets.UTF_16LE;
         if (hex.matches("(feff|(00(?!00)[0-7].){2}).*")) return StandardCharsets.UTF_16BE;
+        // The text may also start with other characters. Most Latin characters have a zero byte.
+        int[] zeros = new int[2];
+        for (int i = 0; i < head.length; i++) zeros[i % 2] += head[i] == 0 ? 1 : 0;
+        int zerosMin = Math.max(SIGNATURE_BYTES, head.length / 8);
+        if (zeros[1] >= zerosMin && zeros[0] < zeros[1] / 8) return StandardCharsets.UTF_16LE;
+        if (zeros[0] >= zerosMin && zeros[1] < zeros[0] / 8) return StandardCharsets.UTF_16BE;
         return StandardCharsets.UTF_8;
     }
 }

@@ -2,11 +2,9 @@ package io.lynse.cli.ingest;
 
 import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.client.ConnectionOptions;
-import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
-import io.lynse.cli.client.LogsClient.IngestCounts;
 import io.lynse.cli.client.TerminalText;
-import io.lynse.cli.ingest.LineBatcher.LineBatch;
+import io.lynse.cli.rowfile.RowFileException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +28,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** Sends the lines of files or of standard input as log events. */
+/** Sends the lines or records of files or of standard input as log events. */
 @Command(
         name = "ingest",
         description =
-                "Stores each line of the files as a log event. Detects gzip and UTF-16. Exits with"
-                        + " code 1 if any line was not stored.",
+                "Stores each line, CSV row or JSON record of the files as a log event. Detects the"
+                    + " format, gzip and UTF-16. Exits with code 1 if any event was not stored.",
         sortOptions = false)
 public final class IngestCommand implements Callable<Integer> {
 
@@ -71,6 +69,10 @@ public final class IngestCommand implements Callable<Integer> {
             description = "the host of every event; default: the host that each line names")
     private @Nullable String host;
 
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private FormatOptions format;
+
     @Option(
             names = "--retry-secs",
             paramLabel = "N",
@@ -84,11 +86,12 @@ public final class IngestCommand implements Callable<Integer> {
     private ConnectionOptions connection;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         if (retrySeconds < 0) throw usageError("--retry-secs must not be negative");
         if (Collections.frequency(files, STANDARD_INPUT) > 1) {
             throw usageError("standard input (-) can be read only once");
         }
+        format.validate(spec.commandLine());
         Map<String, String> headers = headers();
         files.forEach(IngestCommand::requireReadable);
         // The launcher sets the property, because Java cannot test standard error alone.
@@ -99,6 +102,7 @@ public final class IngestCommand implements Callable<Integer> {
             var sender =
                     new BatchSender(
                             client, headers, Duration.ofSeconds(retrySeconds), progress::warn);
+            requireServerSupport(sender);
             try {
                 for (String file : files) complete &= ingest(file, sender, progress);
             } finally {
@@ -110,22 +114,14 @@ public final class IngestCommand implements Callable<Integer> {
     }
 
     /** Returns whether the whole input could be read. */
-    private static boolean ingest(String file, BatchSender sender, IngestProgress progress)
-            throws InterruptedException {
+    private boolean ingest(String file, BatchSender sender, IngestProgress progress) {
         String name = file.equals(STANDARD_INPUT) ? "standard input" : TerminalText.escape(file);
-        var batcher =
-                new LineBatcher(
-                        batch -> send(name, batch, sender, progress),
-                        line -> {
-                            progress.warn(
-                                    "%s, line %d: skipped, because it exceeds the limit of 1 MiB"
-                                            .formatted(name, line));
-                            progress.add(0, 1);
-                        });
         try {
             InputStream in = file.equals(STANDARD_INPUT) ? System.in : new FileInputStream(file);
-            InputPump.run(progress.counting(in), batcher);
+            new FileIngest(name, format, sender, progress).run(progress.counting(in));
             return true;
+        } catch (RowFileException unclear) {
+            progress.warn(String.valueOf(unclear.getMessage()));
         } catch (EOFException truncated) {
             progress.warn(
                     name
@@ -137,24 +133,10 @@ public final class IngestCommand implements Callable<Integer> {
         return false;
     }
 
-    private static void send(
-            String name, LineBatch batch, BatchSender sender, IngestProgress progress) {
-        String lines = "%s, lines %d to %d".formatted(name, batch.firstLine(), batch.lastLine());
-        IngestCounts counts;
-        try {
-            counts = sender.send(batch.body());
-        } catch (LogRequestException failure) {
-            String outcome = failure.isTemporary() ? "may be stored in part" : "were rejected";
-            throw new CommandFailedException(
-                    "%s%nStopped at %s. These lines %s, and later lines were not sent."
-                            .formatted(failure.getMessage(), lines, outcome),
-                    failure);
-        }
-        if (counts.failed() > 0) {
-            progress.warn(
-                    "%s: the server rejected %d of these lines".formatted(lines, counts.failed()));
-        }
-        progress.add(counts.accepted(), counts.failed());
+    // An empty batch stores nothing. Its response shows whether the server knows the options.
+    private void requireServerSupport(BatchSender sender) {
+        if (format.needsServerSupport() && sender.send(new byte[0]).ignoresOptions())
+            throw new CommandFailedException(FileIngest.OUTDATED_SERVER + " Nothing was sent.");
     }
 
     private Map<String, String> headers() {
@@ -163,6 +145,8 @@ public final class IngestCommand implements Callable<Integer> {
         putHeader(headers, "X-Source", "--source", source);
         putHeader(headers, "X-Source-Type", "--sourcetype", sourcetype);
         putHeader(headers, "X-Host", "--host", host);
+        if (format.timezone != null) headers.put("X-Timezone", format.zone().getId());
+        if (format.multiline) headers.put("X-Multiline", "true");
         return headers;
     }
 

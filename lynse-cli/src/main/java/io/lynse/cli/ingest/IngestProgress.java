@@ -17,6 +17,7 @@ final class IngestProgress {
     private final AtomicLong readBytes = new AtomicLong();
     private long accepted;
     private long failed;
+    private long withoutTimestamp;
 
     /**
      * Creates the counters.
@@ -47,6 +48,10 @@ final class IngestProgress {
         display.show(line(readBytes.get(), totalBytes, accepted, seconds()));
     }
 
+    void addWithoutTimestamp(long events) {
+        withoutTimestamp += events;
+    }
+
     long failedLines() {
         return failed;
     }
@@ -65,10 +70,13 @@ final class IngestProgress {
     String summary() {
         return String.format(
                 Locale.ROOT,
-                "%d events accepted, %d failed, in %.1f s",
+                "%d events accepted, %d failed, in %.1f s%s",
                 accepted,
                 failed,
-                seconds());
+                seconds(),
+                withoutTimestamp == 0
+                        ? ""
+                        : "; " + withoutTimestamp + " without a timestamp got the arrival time");
     }
 
     static String line(long readBytes, long totalBytes, long events, double seconds) {

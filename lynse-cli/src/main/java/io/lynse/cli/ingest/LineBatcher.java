@@ -1,52 +1,57 @@
 package io.lynse.cli.ingest;
 
-import java.io.ByteArrayOutputStream;
-import java.util.function.Consumer;
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.extract.ContinuationClassifier;
+import io.lynse.query.extract.LineParser;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Splits chunks of UTF-8 into lines, and groups whole lines into batches of bounded size. It drops
- * blank lines, byte-order marks, and the zero bytes that log rotation by truncation leaves before a
- * line.
+ * Splits chunks of UTF-8 into lines, and adds them to batches. It drops blank lines, byte-order
+ * marks, and the zero bytes that log rotation by truncation leaves before a line.
+ *
+ * <p>If the server joins lines, this class marks where events start, so that a batch ends between
+ * two events. It then keeps the blank lines inside an event, and the spaces at the end of a line.
  */
 final class LineBatcher {
 
     /** The server's limit for one line. */
     static final int LINE_BYTES_MAX = 1 << 20;
 
-    static final int BATCH_BYTES = 1 << 20;
-    static final int BATCH_LINES_MAX = 10_000;
-
     /** Room for a byte-order mark and a CR, which do not count toward the limit. */
     private static final int LINE_SLACK_BYTES = 4;
 
     private static final byte DOS_END_OF_FILE = 0x1A;
 
-    /** Lines that each end with LF. The line numbers refer to the input, and start at 1. */
-    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    record LineBatch(byte[] body, long firstLine, long lastLine) {}
-
-    private final Consumer<LineBatch> batches;
+    private final Batches batches;
     private final LongConsumer oversizedLines;
-    private final ByteArrayOutputStream batch = new ByteArrayOutputStream();
+    private final LineParser parser;
+    private final @Nullable ContinuationClassifier classifier;
+    private final LogEvent event = new LogEvent();
     private final byte[] line = new byte[LINE_BYTES_MAX + LINE_SLACK_BYTES];
     private int lineLength;
     private boolean lineOverflowed;
     private long lineNumber;
-    private int batchLines;
-    private long firstLine;
-    private long lastLine;
+    private int blankLines;
     private boolean started;
     private boolean crEndsLines;
 
     /**
      * Creates a batcher.
      *
+     * @param multiline whether the server joins continuation lines
      * @param oversizedLines receives the number of each line that is skipped for its length
      */
-    LineBatcher(Consumer<LineBatch> batches, LongConsumer oversizedLines) {
+    LineBatcher(Batches batches, boolean multiline, ZoneId zone, LongConsumer oversizedLines) {
         this.batches = batches;
         this.oversizedLines = oversizedLines;
+        parser = new LineParser(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()), zone);
+        classifier = multiline ? new ContinuationClassifier(parser, true) : null;
     }
 
     void add(byte[] chunk) {
@@ -63,24 +68,10 @@ final class LineBatcher {
         }
     }
 
-    boolean hasPendingLines() {
-        return batchLines > 0;
-    }
-
-    /** Emits the complete lines that are pending. An incomplete last line stays pending. */
-    void flush() {
-        if (batchLines == 0) return;
-        var full = new LineBatch(batch.toByteArray(), firstLine, lastLine);
-        batch.reset();
-        batchLines = 0;
-        batches.accept(full);
-    }
-
-    /** Emits everything at the end of the input, which need not end with a newline. */
+    /** Adds the last line of the input, which need not end with a newline. */
     void finish() {
         if (lineLength > 0 && line[lineLength - 1] == DOS_END_OF_FILE) lineLength--;
         endLine();
-        flush();
     }
 
     private void endLine() {
@@ -92,18 +83,35 @@ final class LineBatcher {
         lineOverflowed = false;
         // Concatenated files have a byte-order mark at the start of any line.
         while (end - start >= 3 && isByteOrderMark(start)) start += 3;
+        int untrimmedEnd = end;
         while (end > start && isBlank(line[end - 1])) end--;
         if (overflowed || end - start > LINE_BYTES_MAX) {
             oversizedLines.accept(lineNumber);
             return;
         }
-        if (end == start) return;
-        if (batch.size() + (end - start) >= BATCH_BYTES) flush();
-        if (batchLines++ == 0) firstLine = lineNumber;
-        lastLine = lineNumber;
-        batch.write(line, start, end - start);
-        batch.write('\n');
-        if (batchLines == BATCH_LINES_MAX) flush();
+        if (end == start) {
+            blankLines = Math.min(blankLines + 1, LINE_BYTES_MAX);
+        } else if (classifier == null) {
+            batches.addEvent(line, start, end, lineNumber);
+        } else {
+            if (continuesEvent(classifier, start, end)) {
+                byte[] blanks = new byte[blankLines];
+                Arrays.fill(blanks, (byte) '\n');
+                // The batch ends each piece with a line end of its own.
+                if (blankLines > 0) batches.addToOpenEvent(blanks, 1, blankLines, lineNumber - 1);
+            } else {
+                batches.closeEvent();
+            }
+            blankLines = 0;
+            batches.addToOpenEvent(line, start, untrimmedEnd, lineNumber);
+        }
+    }
+
+    private boolean continuesEvent(ContinuationClassifier lines, int start, int end) {
+        int text = start;
+        while (isBlank(line[text])) text++;
+        long timeNanos = parser.parse(event.reset(line, text, end - text));
+        return lines.next(event, timeNanos, text - start).canJoin();
     }
 
     private boolean isByteOrderMark(int at) {

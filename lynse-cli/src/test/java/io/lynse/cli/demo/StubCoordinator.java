@@ -27,7 +27,11 @@ public final class StubCoordinator implements AutoCloseable {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record Response(int status, byte[] body) {
+    public record Response(int status, byte[] body, Map<String, String> headers) {
+        public Response(int status, byte[] body) {
+            this(status, body, Map.of());
+        }
+
         public static Response ok(String params) {
             return new Response(
                     200,
@@ -83,6 +87,7 @@ public final class StubCoordinator implements AutoCloseable {
             Response response =
                     routes.getOrDefault(request.path(), r -> Response.error(404, ""))
                             .apply(request);
+            response.headers().forEach(exchange.getResponseHeaders()::set);
             exchange.sendResponseHeaders(
                     response.status(), response.body().length == 0 ? -1 : response.body().length);
             exchange.getResponseBody().write(response.body());

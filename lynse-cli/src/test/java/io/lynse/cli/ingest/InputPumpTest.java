@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lynse.cli.ingest.LineBatcher.LineBatch;
+import io.lynse.cli.ingest.Batches.Batch;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,12 +25,15 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.charset.Charset;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 
@@ -40,8 +43,9 @@ class InputPumpTest {
     private static final String CLEAN = "first café\nsecond 😀\n";
     private static final String BOM = Character.toString(0xFEFF);
 
-    private final List<LineBatch> batches = new ArrayList<>();
+    private final List<Batch> batches = new ArrayList<>();
     private final List<Long> oversized = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     static List<Arguments> variants() throws IOException {
         String windows = BOM + CLEAN.replace("\n", "\r\n");
@@ -86,10 +90,56 @@ class InputPumpTest {
     }
 
     @Test
-    void invalidUtf8IsLeftToTheServer() throws Exception {
-        byte[] latin1 = {'c', 'a', 'f', (byte) 0xE9, '\n'};
-        pump(new ByteArrayInputStream(latin1));
-        assertThat(batches.getFirst().body()).isEqualTo(latin1);
+    void readsInvalidUtf8AsWindows1252AndSaysSo() throws Exception {
+        String text = "plain\ncafé “5 €”\nÄ\n";
+        assertThat(pump(oneBytePerRead(text.getBytes(Charset.forName("windows-1252")))))
+                .isEqualTo(text);
+        assertThat(warnings).singleElement().asString().contains("line 2", "--encoding");
+    }
+
+    @Test
+    void replacesInvalidBytesInTextThatHasProvedToBeUtf8() throws Exception {
+        byte[] cutOff = HexFormat.of().parseHex("c3a90a61e2820a");
+        assertThat(pump(new ByteArrayInputStream(cutOff))).isEqualTo("é\na\uFFFD\n");
+        assertThat(warnings).hasSize(1);
+    }
+
+    @Test
+    void detectsUtf16ThatStartsOutsideAscii() throws Exception {
+        String text = "错误: connection refused\n";
+        assertThat(pump(new ByteArrayInputStream(text.getBytes(UTF_16BE)))).isEqualTo(text);
+    }
+
+    @Test
+    void batchesOfJoinedLinesEndBetweenEvents() {
+        String event =
+                "2026-03-04 09:15:02 ERROR failed \npanic: x\n\n\n"
+                        + "\tat a.B(B.java:1)\n".repeat(997);
+        var pending = new Batches(batches::add);
+        new LineBatcher(pending, true, ZoneOffset.UTC, oversized::add)
+                .add(event.repeat(200).getBytes(UTF_8));
+        pending.flush();
+        assertThat(sent()).isEqualTo(event.repeat(200));
+        assertThat(batches)
+                .hasSizeGreaterThan(2)
+                .allMatch(batch -> batch.body().length % event.length() == 0);
+    }
+
+    @Test
+    void aPauseHoldsBackOnlyTheEventThatCanContinue() {
+        var pending = new Batches(batches::add);
+        var lines = new LineBatcher(pending, true, ZoneOffset.UTC, oversized::add);
+        lines.add("first\nsecond\n".getBytes(UTF_8));
+        long now = pending.flushDue(0);
+        assertThat(pending.flushDue(now)).isEqualTo(Batches.OPEN_EVENT_DELAY.toNanos() - now);
+        assertThat(sent()).isEqualTo("first\n");
+
+        lines.add("  at late\n".getBytes(UTF_8));
+        assertThat(pending.flushDue(now)).isEqualTo(Batches.OPEN_EVENT_DELAY.toNanos());
+        assertThat(pending.flushDue(now + Batches.OPEN_EVENT_DELAY.toNanos()))
+                .isEqualTo(Long.MAX_VALUE);
+        assertThat(batches.getLast().body()).asString(UTF_8).isEqualTo("second\n  at late\n");
+        assertThat(batches.getLast().firstLine()).isEqualTo(2);
     }
 
     @Test
@@ -97,11 +147,11 @@ class InputPumpTest {
         String text = ("x".repeat(999) + "\n").repeat(1_500) + "y\n".repeat(25_000);
         assertThat(pump(text)).isEqualTo(text);
         long nextLine = 1;
-        for (LineBatch batch : batches) {
-            assertThat(batch.body().length).isLessThanOrEqualTo(LineBatcher.BATCH_BYTES);
+        for (Batch batch : batches) {
+            assertThat(batch.body().length).isLessThanOrEqualTo(Batches.BATCH_BYTES);
             assertThat(batch.body()).endsWith((byte) '\n');
             assertThat(batch.firstLine()).isEqualTo(nextLine);
-            assertThat(batch.lastLine() - nextLine).isLessThan(LineBatcher.BATCH_LINES_MAX);
+            assertThat(batch.lastLine() - nextLine).isLessThan(Batches.BATCH_EVENTS_MAX);
             nextLine = batch.lastLine() + 1;
         }
         assertThat(nextLine).isEqualTo(26_501);
@@ -137,13 +187,11 @@ class InputPumpTest {
     @Test
     void flushesCompleteLinesWhileAPipeStaysOpen() throws Exception {
         Pipe pipe = Pipe.open();
-        var received = new LinkedBlockingQueue<LineBatch>();
+        var received = new LinkedBlockingQueue<Batch>();
         var pump =
                 new FutureTask<>(
                         () -> {
-                            InputPump.run(
-                                    Channels.newInputStream(pipe.source()),
-                                    new LineBatcher(received::add, oversized::add));
+                            pump(Channels.newInputStream(pipe.source()), received::add);
                             return true;
                         });
         Thread.ofPlatform().daemon().start(pump);
@@ -161,8 +209,20 @@ class InputPumpTest {
     }
 
     private String pump(InputStream in) throws Exception {
-        InputPump.run(in, new LineBatcher(batches::add, oversized::add));
+        pump(in, batches::add);
         return sent();
+    }
+
+    private void pump(InputStream in, Consumer<Batch> receiver) throws IOException {
+        var pending = new Batches(receiver);
+        var lines = new LineBatcher(pending, false, ZoneOffset.UTC, oversized::add);
+        try (var input = new InputPump(in, null, pending, warnings::add)) {
+            for (byte[] chunk = input.nextChunk(); chunk.length > 0; chunk = input.nextChunk())
+                lines.add(chunk);
+            lines.finish();
+        } finally {
+            pending.flush();
+        }
     }
 
     private String sent() {
