@@ -33,7 +33,7 @@ final class FormatOptions {
             paramLabel = "ZONE",
             description =
                     "the zone of times that have none, such as Europe/Berlin or +08:00; default"
-                        + " UTC")
+                            + " UTC")
     @Nullable String timezone;
 
     @Option(

@@ -74,7 +74,7 @@ final class TimeValues {
     private static final Pattern COMPACT =
             Pattern.compile(
                     "((?:19|20)\\d\\d)(\\d\\d)(\\d\\d)(?:[T"
-                        + " _-]?(\\d\\d):?(\\d\\d):?(\\d\\d)([.Z+-].*)?)?");
+                            + " _-]?(\\d\\d):?(\\d\\d):?(\\d\\d)([.Z+-].*)?)?");
 
     /** Smaller numbers are durations or counters, and an exponent means that digits were lost. */
     private static final Pattern EPOCH = Pattern.compile("\\d{9,19}(?:[.,]\\d+)?");

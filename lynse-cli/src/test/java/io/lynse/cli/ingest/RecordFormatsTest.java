@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+@SuppressWarnings("StringConcatToTextBlock") // a text block would hide the line ends
 class RecordFormatsTest implements RecordSink {
 
     private static final String TIME = "2026-03-14T09:15:02Z";
@@ -78,8 +79,8 @@ class RecordFormatsTest implements RecordSink {
                 "[2026-03-04 09:15:02] started, at last\n[2026-03-04 09:15:03] done, really\n",
                 "[{\"user\":\"a\"}] GET /\n[{\"user\":\"b\"}] GET /\n",
                 "Starting, please wait\n"
-                    + "2026-03-04 09:15:02,120 INFO a\n"
-                    + "2026-03-04 09:15:03,120 INFO b\n",
+                        + "2026-03-04 09:15:02,120 INFO a\n"
+                        + "2026-03-04 09:15:03,120 INFO b\n",
                 "2026-03-04 09:15:02,INFO,a\n2026-03-04 09:15:03,INFO,b\n",
                 "one, two, three\nfour, five, six\nseven, eight, nine\n",
                 "INFO,disk,ok\nWARN,disk,full\n",
@@ -97,8 +98,8 @@ class RecordFormatsTest implements RecordSink {
                     arguments(
                             "Splunk",
                             "\"_raw\",\"_time\",host\r\n"
-                                + "\"a \"\"b\"\"\r\n"
-                                + "\tat c\",\"2026-03-14T10:15:02.000+0100\",h\r\n",
+                                    + "\"a \"\"b\"\"\r\n"
+                                    + "\tat c\",\"2026-03-14T10:15:02.000+0100\",h\r\n",
                             "a \"b\"\n\tat c"),
                     arguments(
                             "Kibana",
@@ -112,27 +113,27 @@ class RecordFormatsTest implements RecordSink {
                             "Event Viewer",
                             "Level,Date and Time,Event ID\nError,3/14/2026 9:15:02 AM,7,\"a\nb\"\n",
                             "{\"Level\":\"Error\",\"Date and Time\":\"3/14/2026 9:15:02"
-                                + " AM\",\"Event ID\":\"7\",\"message\":\"a\\n"
-                                + "b\"}"),
+                                    + " AM\",\"Event ID\":\"7\",\"message\":\"a\\n"
+                                    + "b\"}"),
                     arguments(
                             "PowerShell",
                             "#TYPE EventLogRecord\n"
-                                + "\"Id\",\"TimeCreated\"\n"
-                                + "\"7\",\"14/03/2026 09:15:02\"\n",
+                                    + "\"Id\",\"TimeCreated\"\n"
+                                    + "\"7\",\"14/03/2026 09:15:02\"\n",
                             "{\"Id\":\"7\",\"TimeCreated\":\"14/03/2026 09:15:02\"}"),
                     arguments(
                             "spreadsheet",
                             "Report;;;\n"
-                                + "Author;Ann;;\n"
-                                + ";;;\n"
-                                + "Datum;Uhrzeit;ms;ip\n"
-                                + "14.03.2026;09:15:02;1.234,5;192.168.100.200\n",
+                                    + "Author;Ann;;\n"
+                                    + ";;;\n"
+                                    + "Datum;Uhrzeit;ms;ip\n"
+                                    + "14.03.2026;09:15:02;1.234,5;192.168.100.200\n",
                             "{\"Datum\":\"14.03.2026\",\"Uhrzeit\":\"09:15:02\",\"ms\":\"1234.5\",\"ip\":\"192.168.100.200\"}"),
                     arguments(
                             "TSV without quoting",
                             "ts\trequest\tv\n1773479702\t\"GET /\" 200\t1.10\nts\trequest\tv\n",
                             "{\"ts\":\"1773479702\",\"request\":\"\\\"GET /\\\""
-                                + " 200\",\"v\":\"1.10\"}"),
+                                    + " 200\",\"v\":\"1.10\"}"),
                     arguments(
                             "declared delimiter and an unusual name",
                             "sep=|\rseen|a|a\r2026-03-14 09:15:02|x|y\r",
@@ -236,16 +237,16 @@ class RecordFormatsTest implements RecordSink {
     @ValueSource(
             strings = {
                 "[\n"
-                    + "  {\n"
-                    + "    \"a\": \"x } y\",\n"
-                    + "    \"b\": [\n"
-                    + "      {}\n"
-                    + "    ]\n"
-                    + "  },\n"
-                    + "  {\n"
-                    + "    \"n\": 1.10\n"
-                    + "  }\n"
-                    + "]\n",
+                        + "  {\n"
+                        + "    \"a\": \"x } y\",\n"
+                        + "    \"b\": [\n"
+                        + "      {}\n"
+                        + "    ]\n"
+                        + "  },\n"
+                        + "  {\n"
+                        + "    \"n\": 1.10\n"
+                        + "  }\n"
+                        + "]\n",
                 "[{\"a\":\"x } y\",\"b\":[{}]},{\"n\":1.10}]",
                 "{\r\n\"a\": \"x } y\",\r\n\"b\": [\r\n{}\r\n]\r\n}\r\n{\r\n\"n\": 1.10\r\n}",
                 "{\"a\":\"x } y\",\"b\":[{}]}{\"n\":1.10}",

@@ -69,7 +69,7 @@ public final class ContinuationClassifier {
     /**
      * Classifies the next line that is not blank.
      *
-     * @param line the trimmed line, after {@link LineParser#parse}. If lines are joined, the values
+     * @param line the trimmed line that the parser has read last. If lines are joined, the values
      *     of its fields are not valid afterwards.
      * @param parsedNanos the result of {@link LineParser#parse}
      * @param indent the number of spaces and tabs before the line
@@ -116,7 +116,9 @@ public final class ContinuationClassifier {
         boolean indented = firstIndent >= 0 && indent > firstIndent;
         boolean hasTime = parsedNanos != NONE;
         boolean json = text.isJsonObject() && (!indented || afterRecord);
-        if (hasTime && (json || text.hasOwnTimestamp(indented)))
+        // A timestamp that names no day still shows where an event starts.
+        if ((hasTime || parser.hadUnreadableTimestamp())
+                && (json || text.hasOwnTimestamp(indented)))
             return begin(parsedNanos, indent, true, json);
         if (json || (!indented && line.find(LogEvent.HOST) != null && text.startsWithKey())) {
             if (!dated) return begin(NONE, indent, false, json);

@@ -79,8 +79,11 @@ final class ContinuationText {
     /** Returns whether the line's timestamp dates the line, and is not a value in a message. */
     boolean hasOwnTimestamp(boolean indented) {
         // Most lines start with a timestamp, an address, a syslog priority or a key.
-        if (!indented && (isDigit(at(start)) || isDigit(at(start + 1)) || startsWithKey()))
-            return true;
+        boolean numeric =
+                isDigit(at(start + 1))
+                        ? at(start) != '#'
+                        : isDigit(at(start)) && at(start + 1) == '.';
+        if (!indented && (numeric || startsWithKey())) return true;
         int position = timestampPosition();
         if (position < 0) return !indented && !isException();
         if (position == start) return true;
@@ -120,9 +123,13 @@ final class ContinuationText {
         for (int i = start; i < limit; i++) {
             if (isAlphanumeric(bytes[i])
                     && !isAlphanumeric(at(i - 1))
-                    && parser.parseTime(bytes, i, end - i) != NONE) return i;
+                    && (isClock(i) || parser.parseTime(bytes, i, end - i) != NONE)) return i;
         }
         return -1;
+    }
+
+    private boolean isClock(int i) {
+        return at(i + 2) == ':' && at(i + 5) == ':' && isDigit(at(i)) && isDigit(at(i + 3));
     }
 
     private String text(int to) {

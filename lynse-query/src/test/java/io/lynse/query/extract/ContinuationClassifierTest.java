@@ -26,6 +26,8 @@ class ContinuationClassifierTest {
                     C|[parameters: (2020-01-01 00:00:00,)]
                     C|DETAIL:  Key (ts)=(2020-01-01 00:00:00) already exists.
                     C|the token expired at 2020-01-01T00:00:00Z
+                    C|next attempt at 09:20:00
+                    C|#0 /app/a.php(12): parse('2020-01-01 00:00:00')
                     C|  {"created":"2020-01-01T00:00:00Z"}
                     F|2026-03-04 09:15:03.000 INFO saved
                     """,
@@ -40,6 +42,9 @@ class ContinuationClassifierTest {
                     F|web-1  | 2026-03-04 09:15:02 compose
                     F|Started GET "/" for 127.0.0.1 at 2026-03-04 09:15:02 +0000
                     C|Completed 200 OK
+                    F|09:15:02.123 [main] ERROR a time without a day
+                    C|java.lang.Error: no
+                    F|03/04/2026 09:15:02 an ambiguous date
                     """,
                     """
                     F|{"level":"info"}
