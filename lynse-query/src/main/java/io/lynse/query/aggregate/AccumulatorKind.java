@@ -41,7 +41,8 @@ enum AccumulatorKind {
         return switch (this) {
             case COUNT, EARLIEST, LATEST, VALUES -> value;
             case SUM, VARIANCE, PERCENTILES -> Values.number(value);
-            case EXTREMES -> value instanceof Instant ? value : Values.number(value);
+            case EXTREMES ->
+                    value instanceof Instant ? value : Values.of(Values.exactNumber(value));
             case DISTINCT_COUNT -> Values.groupKey(value);
         };
     }
@@ -50,7 +51,7 @@ enum AccumulatorKind {
         return switch (this) {
             case COUNT -> new CountAccumulator();
             case SUM -> new SumAccumulator();
-            case EXTREMES -> new ExtremesAccumulator();
+            case EXTREMES -> new ExtremesAccumulator(memory);
             case VARIANCE -> new VarianceAccumulator();
             case PERCENTILES -> new PercentileAccumulator(memory);
             case DISTINCT_COUNT -> new DistinctCountAccumulator(memory);

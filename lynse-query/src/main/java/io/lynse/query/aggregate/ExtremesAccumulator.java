@@ -1,24 +1,39 @@
 package io.lynse.query.aggregate;
 
+import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.expression.Arithmetic;
 import io.lynse.query.expression.Values;
 import io.lynse.query.syntax.AggregateCall;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
-import java.time.Instant;
-
 /** Computes {@code min}, {@code max} and {@code range} of numbers or times. */
 final class ExtremesAccumulator implements Accumulator {
+    private final TableMemory memory;
     private @Nullable Object min;
     private @Nullable Object max;
 
+    ExtremesAccumulator(TableMemory memory) {
+        this.memory = memory;
+    }
+
     @Override
     public void add(Object value, RowTime time) {
-        if (min == null || compare(value, min) < 0) min = value;
-        if (max == null || compare(value, max) > 0) max = value;
+        if (min == null || compare(value, min) < 0) min = replace(min, value);
+        if (max == null || compare(value, max) > 0) max = replace(max, value);
+    }
+
+    private Object replace(@Nullable Object previous, Object value) {
+        long growth = extraBytes(value) - extraBytes(previous);
+        if (growth != 0) memory.add(growth);
+        return value;
+    }
+
+    /** Only an integer beyond 64 bits, which is a string, has a variable size. */
+    private static long extraBytes(@Nullable Object value) {
+        return value instanceof String ? QueryBudget.sizeOf(value) : 0;
     }
 
     private static int compare(Object left, Object right) {
@@ -48,13 +63,6 @@ final class ExtremesAccumulator implements Accumulator {
 
     /** Returns the difference, which is in seconds for times. */
     private @Nullable Object range() {
-        if (min instanceof Instant first && max instanceof Instant last)
-            return Values.number(Instant.EPOCH.plus(Duration.between(first, last)));
-        Number low = Values.number(min);
-        Number high = Values.number(max);
-        if (low == null || high == null) return null;
-        // A negative difference has overflowed.
-        if (low instanceof Long a && high instanceof Long b && b - a >= 0) return b - a;
-        return Accumulator.finite(high.doubleValue() - low.doubleValue());
+        return min == null || max == null ? null : Arithmetic.apply(max, '-', min);
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.query.event;
 
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -10,10 +11,16 @@ public enum FieldType {
     STRING,
     /** The text is a 64-bit decimal integer without a plus sign or leading zeros. */
     LONG,
-    /** The text is a JSON number with a finite value. */
+    /**
+     * The text is a JSON number with a finite value. Release 0.2.0 also stored integers beyond 64
+     * bits with this type. They are read as strings, so that they keep every digit.
+     */
     DOUBLE,
     /** The text is {@code true} or {@code false}. */
     BOOLEAN;
+
+    /** Every integer with fewer digits fits in 64 bits. */
+    public static final int WIDE_INTEGER_DIGITS_MIN = 19;
 
     private static final FieldType[] ALL = values();
 
@@ -40,8 +47,14 @@ public enum FieldType {
         return switch (this) {
             case STRING -> text;
             case LONG -> Long.valueOf(text);
-            case DOUBLE -> Double.valueOf(text);
+            case DOUBLE -> isWideInteger(text) ? text : Double.valueOf(text);
             case BOOLEAN -> Boolean.valueOf(text);
         };
+    }
+
+    private static boolean isWideInteger(String number) {
+        return number.length() >= WIDE_INTEGER_DIGITS_MIN
+                && number.chars().skip(1).allMatch(Character::isDigit)
+                && new BigInteger(number).bitLength() >= Long.SIZE;
     }
 }

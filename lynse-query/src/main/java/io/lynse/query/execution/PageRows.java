@@ -2,6 +2,7 @@ package io.lynse.query.execution;
 
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.transform.EventSelection;
@@ -39,7 +40,9 @@ final class PageRows {
             int bytesMax,
             QueryBudget budget) {
         this.selection = selection;
-        this.projection = projection;
+        // A search on the coordinator asks for the line, but also reads the other fields.
+        this.projection =
+                projection == null || projection.contains(LogEvent.RAW) ? null : projection;
         this.selected = selected;
         this.bytesMax = bytesMax;
         this.budget = budget;

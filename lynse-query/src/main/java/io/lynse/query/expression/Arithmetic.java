@@ -1,7 +1,10 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.syntax.WideInteger;
+
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,13 +14,14 @@ import java.util.function.DoubleUnaryOperator;
  * The operators and functions on numbers. An integer result that overflows becomes a double. A
  * result that is not finite is null.
  */
-final class Arithmetic {
+public final class Arithmetic {
     /** No double has a digit further from the decimal point. */
     private static final int ROUND_DIGITS_MAX = 400;
 
     private Arithmetic() {}
 
-    static @Nullable Object apply(Object left, char operator, Object right) {
+    /** Applies {@code +}, {@code -}, {@code *}, {@code /} or {@code %}. */
+    public static @Nullable Object apply(Object left, char operator, Object right) {
         Number a = Values.number(left);
         Number b = Values.number(right);
         if (a == null || b == null) {
@@ -32,7 +36,35 @@ final class Arithmetic {
         }
         if (a instanceof Long x && b instanceof Long y && operator != '/')
             return applyToIntegers(x, operator, y);
+        if (operator != '/' && (isWide(left, a) || isWide(right, b))) {
+            Number x = Values.exactNumber(left);
+            Number y = Values.exactNumber(right);
+            if (!(x instanceof Double) && !(y instanceof Double))
+                return applyToWideIntegers(
+                        new BigInteger(String.valueOf(x)),
+                        operator,
+                        new BigInteger(String.valueOf(y)));
+        }
         return applyToDoubles(a.doubleValue(), operator, b.doubleValue());
+    }
+
+    private static boolean isWide(Object value, Number rounded) {
+        return Math.abs(rounded.doubleValue()) >= 0x1p63
+                && Values.exactNumber(value) instanceof WideInteger;
+    }
+
+    private static @Nullable Object applyToWideIntegers(BigInteger a, char operator, BigInteger b) {
+        if (operator == '%' && b.signum() == 0) return null;
+        BigInteger result =
+                switch (operator) {
+                    case '+' -> a.add(b);
+                    case '-' -> a.subtract(b);
+                    case '*' -> a.multiply(b);
+                    case '%' -> a.remainder(b);
+                    default -> throw new IllegalArgumentException("unknown operator " + operator);
+                };
+        if (result.bitLength() < Long.SIZE) return result.longValue();
+        return finite(result.doubleValue());
     }
 
     private static @Nullable Object applyToIntegers(long a, char operator, long b) {

@@ -1,5 +1,7 @@
 package io.lynse.query.expression;
 
+import java.util.Locale;
+
 /**
  * Maps text to the form that searches compare. Only ASCII folds to ASCII, so the storage layer can
  * search bytes for ASCII text and get the same result. For example, the Kelvin sign is not a k.
@@ -10,6 +12,7 @@ public final class CaseFolding {
     private CaseFolding() {}
 
     public static String fold(String text) {
+        if (isAscii(text)) return text.toLowerCase(Locale.ROOT);
         var folded = new StringBuilder(text.length());
         int at = 0;
         while (at < text.length()) {
@@ -28,6 +31,7 @@ public final class CaseFolding {
     }
 
     public static boolean isAscii(String text) {
-        return text.chars().allMatch(each -> each < ASCII_END);
+        for (int i = 0; i < text.length(); i++) if (text.charAt(i) >= ASCII_END) return false;
+        return true;
     }
 }

@@ -58,7 +58,10 @@ public final class CompiledExpression {
 
     private Node compile(Expr expression) {
         return switch (expression) {
-            case Expr.Literal literal -> _ -> literal.value();
+            case Expr.Literal literal -> {
+                Object value = Values.of(literal.value());
+                yield _ -> value;
+            }
             case Expr.Field(String name) -> {
                 fields.add(name);
                 yield row -> row.get(name);
@@ -132,7 +135,7 @@ public final class CompiledExpression {
             case COALESCE -> row -> firstNonNull(arguments, row);
             case ISNULL -> row -> first.evaluate(row) == null;
             case ISNOTNULL -> row -> first.evaluate(row) != null;
-            case TONUMBER -> unary(first, Values::number);
+            case TONUMBER -> unary(first, value -> Values.of(Values.exactNumber(value)));
             case TOSTRING -> unary(first, Values::text);
             case LEN -> unary(first, TextFunctions::length);
             case LOWER -> unary(first, TextFunctions::lower);

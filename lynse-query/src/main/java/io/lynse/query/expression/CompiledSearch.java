@@ -1,6 +1,7 @@
 package io.lynse.query.expression;
 
 import io.lynse.query.event.LogEvent;
+import io.lynse.query.source.ChunkReader;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;
 import io.lynse.query.syntax.SearchCondition;
@@ -13,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** A search that is ready for evaluation on single rows. Thread-safe. */
+/**
+ * A search that is ready for evaluation on single rows. Words, phrases and terms match the line or
+ * one of the {@link FieldLookup#searchedValues}, as {@link EscapeDecoder} reads them. Thread-safe.
+ */
 public final class CompiledSearch {
     private final Set<String> fields = new LinkedHashSet<>();
     private final Predicate<FieldLookup> root;
@@ -26,7 +30,10 @@ public final class CompiledSearch {
         return new CompiledSearch(condition);
     }
 
-    /** Returns the names of the fields that the search reads, as written. */
+    /**
+     * Returns the names of the fields that the search reads, as written. A search for text is
+     * listed as {@code _raw}, although it also reads the other fields.
+     */
     public Set<String> fields() {
         return Collections.unmodifiableSet(fields);
     }
@@ -41,8 +48,8 @@ public final class CompiledSearch {
             case SearchCondition.Any(var operands) -> combine(operands, true);
             case SearchCondition.Not(var operand) -> compile(operand).negate();
             case SearchCondition.Text(String text) ->
-                    onLine(WildcardPattern.of("*" + CaseFolding.fold(text) + "*")::matches);
-            case SearchCondition.Term(String token) -> onLine(term(CaseFolding.fold(token)));
+                    onText(text, WildcardPattern.of("*" + CaseFolding.fold(text) + "*")::matches);
+            case SearchCondition.Term(String token) -> onText(token, term(CaseFolding.fold(token)));
             case SearchCondition.FieldIn(String field, var values) ->
                     onField(field, equalsAny(values));
             case SearchCondition.FieldTest(String field, var operator, String value) ->
@@ -60,8 +67,24 @@ public final class CompiledSearch {
         };
     }
 
-    private Predicate<FieldLookup> onLine(Predicate<String> test) {
-        return onField(LogEvent.RAW, line -> test.test(CaseFolding.fold(Values.text(line))));
+    private Predicate<FieldLookup> onText(String searched, Predicate<String> foldedTest) {
+        fields.add(LogEvent.RAW);
+        Predicate<String> test = text -> foldedTest.test(CaseFolding.fold(text));
+        // Text with an escape may be a copy of a line as it was sent.
+        boolean alsoAsSent = EscapeDecoder.mayHaveEscapes(searched);
+        Predicate<Object> valueTest =
+                value -> {
+                    String text = Values.text(value);
+                    return (alsoAsSent && test.test(text)) || EscapeDecoder.anyReading(text, test);
+                };
+        return row -> {
+            Object line = row.get(LogEvent.RAW);
+            if (line != null && valueTest.test(line)) return true;
+            for (Object value : row.searchedValues()) {
+                if (ChunkReader.isSearchable(value) && valueTest.test(value)) return true;
+            }
+            return false;
+        };
     }
 
     private Predicate<FieldLookup> onField(String field, Predicate<Object> test) {
@@ -86,7 +109,8 @@ public final class CompiledSearch {
         for (String operand : operands) {
             texts.add(CaseFolding.fold(operand));
             Number number = DecimalText.parse(operand);
-            if (number != null) doublesAndTimes.add(number.doubleValue());
+            if (number != null && Values.compareNumbers(number, number.doubleValue()) == 0)
+                doublesAndTimes.add(number.doubleValue());
             Instant time = Values.time(operand);
             if (time != null) doublesAndTimes.add(time);
         }
@@ -94,12 +118,22 @@ public final class CompiledSearch {
                 texts.stream().filter(text -> text.contains("*")).map(WildcardPattern::of).toList();
         return value -> {
             if (doublesAndTimes.contains(value)) return true;
-            String text = CaseFolding.fold(Values.text(value));
-            for (WildcardPattern pattern : patterns) {
-                if (pattern.matches(text)) return true;
-            }
-            return texts.contains(text);
+            String text = Values.text(value);
+            String folded = CaseFolding.fold(text);
+            if (matchesAny(patterns, folded) || texts.contains(folded)) return true;
+            // An array, and JSON inside a string, are stored with their escapes.
+            return !patterns.isEmpty()
+                    && EscapeDecoder.mayHaveEscapes(text)
+                    && EscapeDecoder.anyReading(
+                            text, reading -> matchesAny(patterns, CaseFolding.fold(reading)));
         };
+    }
+
+    private static boolean matchesAny(List<WildcardPattern> patterns, String text) {
+        for (WildcardPattern pattern : patterns) {
+            if (pattern.matches(text)) return true;
+        }
+        return false;
     }
 
     private static Predicate<String> term(String token) {

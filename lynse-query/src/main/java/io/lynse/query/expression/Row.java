@@ -7,6 +7,8 @@ import io.lynse.query.source.FieldColumn;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +86,25 @@ public final class Row implements FieldLookup {
                 yield column == null ? null : column.value(column.code(position));
             }
         };
+    }
+
+    @Override
+    public Collection<Object> searchedValues() {
+        Map<String, Object> stored = Map.of();
+        if (reader != null) {
+            boolean hasStoredLine = !values.containsKey(LogEvent.RAW);
+            stored = hasStoredLine ? reader.attributes(position) : reader.fields(position);
+        }
+        if (values.isEmpty()) return stored.values();
+        var fields = new LinkedHashMap<String, @Nullable Object>(stored);
+        fields.putAll(values);
+        var searched = new ArrayList<Object>();
+        fields.forEach(
+                (name, value) -> {
+                    if (value != null && !ChunkReader.isBuiltIn(resolveAlias(name)))
+                        searched.add(value);
+                });
+        return searched;
     }
 
     /** Returns whether the field still has the value of the stored event. */

@@ -2,6 +2,7 @@ package io.lynse.query.expression;
 
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;
+import io.lynse.query.syntax.WideInteger;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Conversions and comparisons of values. A value is a String, Long, finite Double, Boolean,
- * Instant, or a List of these.
+ * Instant, or a List of these. An integer beyond 64 bits is the String of its digits.
  */
 public final class Values {
     static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -27,9 +28,17 @@ public final class Values {
 
     /**
      * Returns a number or a numeric string as a Long or a Double, a time as epoch seconds, and null
-     * for any other value.
+     * for any other value. An integer beyond 64 bits is rounded.
      */
     public static @Nullable Number number(@Nullable Object value) {
+        Number number = exactNumber(value);
+        if (!(number instanceof WideInteger)) return number;
+        double rounded = number.doubleValue();
+        return Double.isFinite(rounded) ? rounded : null;
+    }
+
+    /** Is like {@link #number}, but returns an integer beyond 64 bits as a {@link WideInteger}. */
+    public static @Nullable Number exactNumber(@Nullable Object value) {
         if (value instanceof Number number) return number;
         if (value instanceof String text) return DecimalText.parse(text);
         if (!(value instanceof Instant time)) return null;
@@ -37,6 +46,11 @@ public final class Values {
         return BigDecimal.valueOf(time.getNano(), 9)
                 .add(BigDecimal.valueOf(time.getEpochSecond()))
                 .doubleValue();
+    }
+
+    /** Returns a {@link WideInteger} as its digits, and any other value unchanged. */
+    public static @Nullable Object of(@Nullable Object value) {
+        return value instanceof WideInteger ? value.toString() : value;
     }
 
     /** Converts a time, a number of epoch seconds or an RFC 3339 string. Others give null. */
@@ -99,18 +113,26 @@ public final class Values {
         return value == null || value instanceof Instant ? value : text(value);
     }
 
-    /** Applies a comparison of the query language. Returns null if the result is unknown. */
+    /**
+     * Applies a comparison of the query language. Returns null if the result is unknown. Two
+     * strings are equal only if they have the same text, because ids and versions can look like
+     * numbers.
+     */
     public static @Nullable Boolean compare(
             @Nullable Object left, ComparisonOperator operator, @Nullable Object right) {
         if (left == null || right == null) return null;
+        boolean testsEquality =
+                operator == ComparisonOperator.EQUAL || operator == ComparisonOperator.NOT_EQUAL;
+        if (testsEquality && left instanceof String && right instanceof String)
+            return left.equals(right) == (operator == ComparisonOperator.EQUAL);
         if (left instanceof Instant || right instanceof Instant) {
             Instant leftTime = time(left);
             Instant rightTime = time(right);
             if (leftTime != null && rightTime != null)
                 return operator.accepts(leftTime.compareTo(rightTime));
         }
-        Number leftNumber = number(left);
-        Number rightNumber = number(right);
+        Number leftNumber = exactNumber(left);
+        Number rightNumber = exactNumber(right);
         if (leftNumber != null && rightNumber != null)
             return operator.accepts(compareNumbers(leftNumber, rightNumber));
         if (leftNumber == null && rightNumber == null)
@@ -126,18 +148,23 @@ public final class Values {
     public static int compareForSort(
             @Nullable Object left, @Nullable Object right, boolean descending) {
         if (left == null || right == null) return Boolean.compare(left == null, right == null);
-        Object first = sortKey(descending ? right : left);
-        Object second = sortKey(descending ? left : right);
+        Object first = parsedSortKey(descending ? right : left);
+        Object second = parsedSortKey(descending ? left : right);
         if (first instanceof Number a && second instanceof Number b) return compareNumbers(a, b);
         if (first instanceof Instant a && second instanceof Instant b) return a.compareTo(b);
         if (first instanceof String a && second instanceof String b) return compareText(a, b);
         return Integer.compare(sortRank(first), sortRank(second));
     }
 
-    /** Returns a Number, Instant or String that sorts like the value, but needs no conversion. */
+    /** Returns a Long, Double, Instant or String that sorts like the value, but compares faster. */
     public static Object sortKey(Object value) {
+        Object key = parsedSortKey(value);
+        return key instanceof WideInteger ? key.toString() : key;
+    }
+
+    private static Object parsedSortKey(Object value) {
         if (value instanceof Instant) return value;
-        Number number = number(value);
+        Number number = exactNumber(value);
         return number != null ? number : text(value);
     }
 
@@ -146,15 +173,26 @@ public final class Values {
         return key instanceof Instant ? 1 : 2;
     }
 
-    /** Compares Longs and Doubles exactly, also beyond the 53 bits that a double can hold. */
+    /** Compares numbers exactly, also beyond the 53 bits that a double can hold. */
     public static int compareNumbers(Number left, Number right) {
         if (left instanceof Long a && right instanceof Long b) return Long.compare(a, b);
+        if (left instanceof WideInteger wide) return compareWide(wide, right);
+        if (right instanceof WideInteger wide) return -compareWide(wide, left);
         double a = left.doubleValue();
         double b = right.doubleValue();
         if (a != b) return a < b ? -1 : 1;
         if (left instanceof Long whole) return b >= 0x1p63 ? -1 : Long.compare(whole, (long) b);
         if (right instanceof Long whole) return a >= 0x1p63 ? 1 : Long.compare((long) a, whole);
         return 0;
+    }
+
+    private static int compareWide(WideInteger left, Number right) {
+        if (right instanceof WideInteger wide) return left.compareTo(wide);
+        if (right instanceof Long) return left.signum();
+        int rounded = Double.compare(left.doubleValue(), right.doubleValue());
+        if (rounded != 0) return rounded;
+        if (Double.isInfinite(right.doubleValue())) return -left.signum();
+        return new BigDecimal(left.toString()).compareTo(new BigDecimal(right.doubleValue()));
     }
 
     /** Compares by code point. {@link String#compareTo} differs for supplementary characters. */
@@ -179,7 +217,7 @@ public final class Values {
         if (number != null) {
             BigDecimal span = BigDecimal.valueOf(spanNanos, 9);
             BigDecimal start = decimal(number).divide(span, 0, RoundingMode.FLOOR).multiply(span);
-            return DecimalText.parse(start.stripTrailingZeros().toPlainString());
+            return number(start.stripTrailingZeros().toPlainString());
         }
         Instant time = time(value);
         if (time == null) return null;

@@ -9,7 +9,11 @@ import java.util.List;
  */
 public final class BatchChunk implements EventChunk {
     /** A batch that is not empty, with the sequence number of its first event. */
-    public record Numbered(long firstSequence, EventBatch batch) {}
+    public record Numbered(long firstSequence, EventBatch batch, EscapeMarker.Cache escapes) {
+        public Numbered(long firstSequence, EventBatch batch) {
+            this(firstSequence, batch, new EscapeMarker.Cache());
+        }
+    }
 
     private final List<Numbered> batches;
     private final int size;
@@ -55,6 +59,6 @@ public final class BatchChunk implements EventChunk {
 
     @Override
     public ChunkReader open() {
-        return new BatchChunkReader(batches, size);
+        return new AnsiFreeChunkReader(new BatchChunkReader(batches, size), size);
     }
 }

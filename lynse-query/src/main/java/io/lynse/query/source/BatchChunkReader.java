@@ -11,12 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a {@link BatchChunk} from the encoded batches, and decodes only what a query uses. */
+/**
+ * Reads a {@link BatchChunk} from the encoded batches, and decodes only what a query uses. The
+ * enclosing {@link AnsiFreeChunkReader} keeps the decoded columns.
+ */
 final class BatchChunkReader implements ChunkReader {
     private final List<BatchChunk.Numbered> batches;
     private final int size;
@@ -25,7 +27,6 @@ final class BatchChunkReader implements ChunkReader {
     private final int[] firstRows;
 
     private final LogEvent event = new LogEvent();
-    private final Map<String, @Nullable FieldColumn> columns = new HashMap<>();
     private long @Nullable [] times;
 
     BatchChunkReader(List<BatchChunk.Numbered> batches, int size) {
@@ -72,50 +73,33 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public @Nullable FieldColumn column(String field) {
-        if (!columns.containsKey(field)) columns.put(field, readColumn(field));
-        return columns.get(field);
-    }
-
-    private @Nullable FieldColumn readColumn(String name) {
-        var codes = new int[size];
-        var values = new ArrayList<Object>();
-        var codeOfValue = new HashMap<Object, Integer>();
+        var column = new DecodedColumn(size);
         for (int index = 0; index < firstRows.length; index++) {
             int firstRow = firstRows[index];
             byte[] bytes = batch(index).bytes();
             batch(index)
                     .forEachValue(
-                            name,
-                            (at, type, offset, length) -> {
-                                Object value = type.decode(bytes, offset, length);
-                                int code =
-                                        codeOfValue.computeIfAbsent(value, _ -> values.size() + 1);
-                                if (code > values.size()) values.add(value);
-                                codes[firstRow + at] = code;
-                            });
+                            field,
+                            (at, type, offset, length) ->
+                                    column.set(firstRow + at, type.decode(bytes, offset, length)));
         }
-        if (values.isEmpty()) return null;
-        return new FieldColumn() {
-            @Override
-            public int codeCount() {
-                return values.size() + 1;
-            }
+        return column.isEmpty() ? null : column;
+    }
 
-            @Override
-            public int code(int row) {
-                return codes[row];
-            }
+    @Override
+    public Map<String, Object> attributes(int row) {
+        int index = batchOfRow(row);
+        batch(index).reader(row - firstRows[index]).next(event);
+        var attributes = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < event.fieldCount(); i++) {
+            LogEvent.Field field = event.field(i);
+            if (isAttribute(field)) attributes.put(field.name(), field.value());
+        }
+        return attributes;
+    }
 
-            @Override
-            public int[] codes() {
-                return codes;
-            }
-
-            @Override
-            public @Nullable Object value(int code) {
-                return code == ABSENT ? null : values.get(code - 1);
-            }
-        };
+    private boolean isAttribute(LogEvent.Field field) {
+        return event.offsetInRaw(field) < 0 && !ChunkReader.isBuiltIn(field.name());
     }
 
     @Override
@@ -186,9 +170,26 @@ final class BatchChunkReader implements ChunkReader {
         }
     }
 
+    @Override
+    public boolean has(EscapeMarker marker) {
+        for (int i = 0; i < firstRows.length; i++) {
+            int index = i;
+            if (batches.get(index).escapes().has(marker, each -> contains(index, each.text())))
+                return true;
+        }
+        return false;
+    }
+
+    private boolean contains(int index, String asciiText) {
+        var rows = new BitSet();
+        byte[] text = asciiText.getBytes(StandardCharsets.US_ASCII);
+        setContaining(text, index, firstRows[index], firstRows[index] + batch(index).count(), rows);
+        return !rows.isEmpty();
+    }
+
     /**
-     * Searches consecutive rows of one batch in one pass. A match can also lie outside a raw line,
-     * so the line of each match is searched again.
+     * Searches consecutive rows of one batch in one pass. A match can also lie in the other bytes
+     * of an event, so the line and the attributes of each match are searched again.
      */
     private void setContaining(byte[] text, int index, int fromRow, int toRow, BitSet rows) {
         EventBatch batch = batch(index);
@@ -199,9 +200,21 @@ final class BatchChunkReader implements ChunkReader {
             int at = batch.eventAt(match);
             batch.readRaw(at, event);
             int rawEnd = event.rawOffset() + event.rawLength();
-            if (AsciiSearch.indexOf(bytes, Math.max(match, event.rawOffset()), rawEnd, text) >= 0)
-                rows.set(firstRows[index] + at);
+            if (AsciiSearch.indexOf(bytes, Math.max(match, event.rawOffset()), rawEnd, text) >= 0
+                    || attributeContains(batch, at, text)) rows.set(firstRows[index] + at);
             start = batch.offsetOf(at + 1);
         }
+    }
+
+    private boolean attributeContains(EventBatch batch, int at, byte[] text) {
+        batch.reader(at).next(event);
+        for (int i = 0; i < event.fieldCount(); i++) {
+            LogEvent.Field field = event.field(i);
+            int end = field.offset() + field.length();
+            if (isAttribute(field)
+                    && AsciiSearch.indexOf(field.bytes(), field.offset(), end, text) >= 0
+                    && ChunkReader.isSearchable(field.value())) return true;
+        }
+        return false;
     }
 }

@@ -1,5 +1,7 @@
 package io.lynse.query.source;
 
+import io.lynse.query.event.LogEvent;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.BitSet;
@@ -25,6 +27,13 @@ public interface ChunkReader extends AutoCloseable {
     /** Returns all stored fields of one row, in a new map. */
     Map<String, Object> fields(int row);
 
+    /**
+     * Returns the stored fields of one row whose text is not a slice of its line, except the
+     * built-in fields. Examples are OTLP attributes, and JSON strings that had escapes. A slice
+     * that overlaps another one may be included. The caller must not modify the map.
+     */
+    Map<String, Object> attributes(int row);
+
     /** Returns the number of rows for each combination of a field name and a type. */
     List<FieldSummary> fieldSummaries();
 
@@ -44,11 +53,45 @@ public interface ChunkReader extends AutoCloseable {
     }
 
     /**
-     * Clears exactly the rows whose raw line does not contain the text, ignoring ASCII case.
+     * Clears exactly the rows in which neither the raw line nor a searchable {@linkplain
+     * #attributes attribute} contains the text, ignoring ASCII case. Escapes are not decoded.
      *
      * @param asciiText not empty, and without upper-case letters
      */
     void retainContaining(String asciiText, BitSet rows);
+
+    /**
+     * Returns whether {@link #retainContaining} would keep any row for the text of the marker. Only
+     * the first call for a chunk reads data, also across readers.
+     */
+    boolean has(EscapeMarker marker);
+
+    /**
+     * Returns true only if every row has the field, and no value has an ANSI escape sequence. This
+     * reads neither the lines nor the column.
+     */
+    default boolean isUncolouredInEveryRow(String field) {
+        return false;
+    }
+
+    /** Returns whether every event can have this field. A search for text skips these fields. */
+    static boolean isBuiltIn(String field) {
+        return switch (field) {
+            case LogEvent.TIME,
+                    LogEvent.RAW,
+                    LogEvent.INDEX,
+                    LogEvent.HOST,
+                    LogEvent.SOURCE,
+                    LogEvent.SOURCE_TYPE ->
+                    true;
+            default -> false;
+        };
+    }
+
+    /** Returns whether a search for text reads the value. A double has no fixed spelling. */
+    static boolean isSearchable(Object value) {
+        return !(value instanceof Double);
+    }
 
     /** Releases the chunk's segment, so that a cache can evict it. */
     @Override

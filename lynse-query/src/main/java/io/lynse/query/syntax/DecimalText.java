@@ -9,7 +9,7 @@ public final class DecimalText {
     private DecimalText() {}
 
     /**
-     * Returns a Long for an integer that fits in 64 bits, a Double for any other finite decimal
+     * Returns a Long or a {@link WideInteger} for an integer, a Double for any other finite decimal
      * number, and null for all other text. A sign, a fraction and an exponent are optional.
      */
     public static @Nullable Number parse(String text) {
@@ -31,13 +31,19 @@ public final class DecimalText {
         return end == text.length() ? parseDouble(text) : null;
     }
 
-    private static @Nullable Number parseInteger(String text, int digits) {
+    private static Number parseInteger(String text, int digits) {
         if (digits < LONG_DIGITS_MAX) return Long.valueOf(text);
-        try {
-            return Long.valueOf(text);
-        } catch (NumberFormatException overflow) {
-            return parseDouble(text);
-        }
+        int first = text.length() - digits;
+        while (first < text.length() && text.charAt(first) == '0') first++;
+        String magnitude = text.substring(first);
+        boolean negative = text.charAt(0) == '-';
+        String limit = negative ? "9223372036854775808" : "9223372036854775807";
+        boolean fits =
+                magnitude.length() < LONG_DIGITS_MAX
+                        || (magnitude.length() == LONG_DIGITS_MAX
+                                && magnitude.compareTo(limit) <= 0);
+        if (fits) return Long.valueOf(text);
+        return new WideInteger(negative ? "-" + magnitude : magnitude);
     }
 
     private static @Nullable Double parseDouble(String text) {

@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
  * Evaluates a search or where stage on the unmodified events of a chunk. Thread-safe.
  *
  * <p>The result always equals that of {@link RowTransform}, but the filter reads less data. The
- * chunk searches its lines for ASCII text. A column is not read if the chunk rules out the value. A
- * condition on one field is evaluated once per dictionary code.
+ * chunk searches its lines and attributes for ASCII text. A column is not read if the chunk rules
+ * out the value. A condition on one field is evaluated once per dictionary code.
  */
 public final class ChunkFilter {
     private static final Pattern WILDCARD_OR_NOT_ASCII = Pattern.compile("[*\\P{ASCII}]");
@@ -65,20 +65,9 @@ public final class ChunkFilter {
             case SearchCondition.Any(var operands) ->
                     any(operands.stream().map(ChunkFilter::search).toList());
             case SearchCondition.Not(var operand) -> not(search(operand));
-            case SearchCondition.Text(String text) -> {
-                boolean exact =
-                        CaseFolding.isAscii(text)
-                                && WILDCARD_OR_NOT_ASCII
-                                                .splitAsStream(text)
-                                                .filter(part -> !part.isEmpty())
-                                                .count()
-                                        <= 1;
-                yield exact
-                        ? containing(text)
-                        : all(List.of(containing(text), evaluate(condition)));
-            }
+            case SearchCondition.Text(String text) -> text(text, evaluate(condition));
             case SearchCondition.Term(String token) ->
-                    all(List.of(containing(token), evaluate(condition)));
+                    ifContaining(asciiParts(token), evaluate(condition));
             case SearchCondition.FieldIn(String field, var values) ->
                     ifPresent(field, values, evaluate(condition));
             case SearchCondition.FieldTest(String field, var operator, String value) ->
@@ -119,13 +108,29 @@ public final class ChunkFilter {
         };
     }
 
-    /** Keeps the lines that contain every ASCII part of a pattern, in any order. */
-    private static Step containing(String pattern) {
+    private static Step text(String pattern, Step test) {
+        List<AsciiTextFilter> parts = asciiParts(pattern);
+        if (parts.size() > 1 || !CaseFolding.isAscii(pattern)) return ifContaining(parts, test);
+        if (parts.isEmpty()) return all(List.of());
+        return (stream, reader, rows) ->
+                parts.getFirst()
+                        .retain(reader, rows, uncertain -> test.retain(stream, reader, uncertain));
+    }
+
+    private static List<AsciiTextFilter> asciiParts(String pattern) {
+        return WILDCARD_OR_NOT_ASCII
+                .splitAsStream(CaseFolding.fold(pattern))
+                .filter(part -> !part.isEmpty())
+                .map(AsciiTextFilter::new)
+                .toList();
+    }
+
+    /** Skips a test in the rows that lack one of the parts. */
+    private static Step ifContaining(List<AsciiTextFilter> parts, Step test) {
         var steps = new ArrayList<Step>();
-        for (String part : WILDCARD_OR_NOT_ASCII.split(CaseFolding.fold(pattern), 0)) {
-            if (!part.isEmpty())
-                steps.add((_, reader, rows) -> reader.retainContaining(part, rows));
-        }
+        for (AsciiTextFilter part : parts)
+            steps.add((_, reader, rows) -> part.retainPossible(reader, rows));
+        steps.add(test);
         return all(steps);
     }
 

@@ -175,7 +175,7 @@ public final class RowTransform {
 
     private static void fillNull(Row row, List<String> fields, Object value) {
         for (String field : fields) {
-            if (row.get(field) == null) row.set(field, value);
+            if (row.get(field) == null) row.set(field, Values.of(value));
         }
     }
 
@@ -226,7 +226,15 @@ public final class RowTransform {
      * As during ingestion, the text of an event cannot replace its time, its line or its stream.
      */
     private static boolean isReserved(String name) {
-        return name.equals(LogEvent.INDEX) || (name.startsWith("_") && !name.contains("."));
+        return switch (name) {
+            case LogEvent.TIME,
+                    LogEvent.RAW,
+                    LogEvent.INDEX,
+                    LogEvent.SOURCE,
+                    LogEvent.SOURCE_TYPE ->
+                    true;
+            default -> false;
+        };
     }
 
     private static void extract(

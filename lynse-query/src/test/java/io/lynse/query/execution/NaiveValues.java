@@ -87,6 +87,12 @@ final class NaiveValues {
     static @Nullable Boolean test(@Nullable Object left, String operator, @Nullable Object right) {
         if (left == null || right == null) return null;
         Integer order = compare(left, right);
+        boolean testsEquality = List.of("=", "==", "!=").contains(operator);
+        if (testsEquality && order != null && order == 0 && !text(left).equals(text(right))) {
+            requireKnownType(left);
+            requireKnownType(right);
+            if (left instanceof String && right instanceof String) return operator.equals("!=");
+        }
         if (operator.equals("=") || operator.equals("==")) return order != null && order == 0;
         if (operator.equals("!=")) return order == null || order != 0;
         if (order == null) return null;

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Generates searches and expressions, each with its text and its naive evaluation. */
@@ -89,17 +91,16 @@ final class RandomConditions {
             case 0, 1 -> {
                 String word = value.isEmpty() || value.equals("*") ? "rr" : value;
                 Pattern part = NaiveValues.searchPattern(word);
-                yield fieldTest(word(word), "_raw", raw -> part.matcher(text(raw)).find());
+                yield textTest(word(word), text -> part.matcher(text).find());
             }
             case 2 -> {
                 String token = pick("auth", "ERROR", "web", "7", "200", "t", "a", "au*", "*r");
                 Pattern whole = NaiveValues.searchPattern(token);
-                yield fieldTest(
+                yield textTest(
                         "TERM(" + token + ")",
-                        "_raw",
-                        raw ->
+                        text ->
                                 Pattern.compile("[^A-Za-z0-9]")
-                                        .splitAsStream(text(raw))
+                                        .splitAsStream(text)
                                         .anyMatch(whole.asMatchPredicate()));
             }
             case 3 ->
@@ -144,6 +145,27 @@ final class RandomConditions {
         return value.matches("[\\p{L}\\d*][\\p{L}\\d*.-]*") && random.nextBoolean()
                 ? value
                 : quote(value);
+    }
+
+    /** Text matches the line, or the value of a field that is neither built in nor a double. */
+    private static Generated textTest(String text, Predicate<String> test) {
+        var skipped =
+                Set.of("_time", "index", "host", "_source", "_sourcetype", "source", "sourcetype");
+        return new Generated(
+                text,
+                ATOM,
+                row -> {
+                    for (Map.Entry<String, Object> field : row.entrySet()) {
+                        Object value = field.getValue();
+                        if (value == null
+                                || value instanceof Double
+                                || skipped.contains(field.getKey())) continue;
+                        if (!test.test(text(value))) continue;
+                        NaiveValues.requireKnownType(value);
+                        return true;
+                    }
+                    return false;
+                });
     }
 
     private static Generated fieldTest(String text, String field, Function<Object, Boolean> test) {

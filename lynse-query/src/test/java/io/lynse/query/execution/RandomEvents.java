@@ -14,7 +14,7 @@ final class RandomEvents {
     static final List<Object> WORDS =
             List.of(
                     "error", "ERROR", "Warn", "auth", "oauth", "web-1", "a b", "", "é", "Été",
-                    "Ошибка", "日本", "😀", "ｚ", "q\"\\x", "50%");
+                    "Ошибка", "日本", "😀", "ｚ", "q\"\\z", "50%");
     static final List<Object> MIXED =
             List.of(
                     7L,

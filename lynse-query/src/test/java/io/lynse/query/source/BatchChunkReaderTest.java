@@ -56,10 +56,10 @@ class BatchChunkReaderTest {
     }
 
     @Test
-    void searchMatchesOnlyTheRawLinesOfCandidates() {
+    void searchMatchesOnlyTheLinesAndAttributesOfCandidates() {
         BitSet rows = rows(0, 1, 2, 4);
         reader.retainContaining("disk", rows);
-        assertThat(rows).isEqualTo(rows(0, 2));
+        assertThat(rows).isEqualTo(rows(0, 1, 2));
     }
 
     @Test

@@ -149,6 +149,13 @@ class RowTransformTest {
     }
 
     @Test
+    void parseKeepsNamesWithAnUnderscoreUnlessTheyAreBuiltIn() {
+        String json = "{\"_PID\":7,\"_time\":1,\"_raw\":2,\"_source\":3,\"index\":4}";
+        assertThat(run("| parse json(m) | fields - m", Map.of("m", json)))
+                .isEqualTo(Map.of("_PID", 7L));
+    }
+
+    @Test
     void limitsTheCostOfOneTextSearch() {
         Map<String, Object> row = Map.of("_raw", "a".repeat(1 << 20), "p", "a".repeat(5_000));
         for (String query :

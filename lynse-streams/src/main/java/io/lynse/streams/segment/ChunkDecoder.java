@@ -1,6 +1,7 @@
 package io.lynse.streams.segment;
 
 import io.lynse.query.event.LogEvent;
+import io.lynse.query.source.ChunkReader;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.PackedLongs;
@@ -14,6 +15,8 @@ import java.util.Arrays;
  * CorruptSegmentException} or UncheckedIOException. Not thread-safe.
  */
 final class ChunkDecoder {
+    private static final int[] NO_COLUMNS = new int[0];
+
     private final FrameReader frames;
     private final int size;
     private final ChunkDirectory directory;
@@ -21,6 +24,7 @@ final class ChunkDecoder {
     private final @Nullable ColumnDecoder[] columns;
     private final ByteSink scratch = new ByteSink();
     private @Nullable RowTemplate @Nullable [] templates;
+    private boolean @Nullable [] builtIn;
     private long @Nullable [] times;
     private long @Nullable [] sequences;
 
@@ -98,6 +102,51 @@ final class ChunkDecoder {
 
     RowTemplate templateOfRow(int row) {
         return template(templateColumn.code(row));
+    }
+
+    /** Returns the columns of a template that {@link ChunkReader#attributes} describes. */
+    int[] attributeColumns(RowTemplate template) {
+        int[] fields = template.fieldColumns();
+        int[] holes = template.holeColumns();
+        if (countNotBuiltIn(fields) == countNotBuiltIn(holes)) return NO_COLUMNS;
+        int[] sortedHoles = holes.clone();
+        Arrays.sort(sortedHoles);
+        var attributes = new int[fields.length];
+        int count = 0;
+        for (int column : fields) {
+            if (!builtIn()[column] && Arrays.binarySearch(sortedHoles, column) < 0)
+                attributes[count++] = column;
+        }
+        return Arrays.copyOf(attributes, count);
+    }
+
+    private int countNotBuiltIn(int[] indexes) {
+        boolean[] excluded = builtIn();
+        int count = 0;
+        for (int column : indexes) if (!excluded[column]) count++;
+        return count;
+    }
+
+    private boolean[] builtIn() {
+        if (builtIn == null) {
+            builtIn = new boolean[columns.length];
+            for (int i = 0; i < columns.length; i++)
+                builtIn[i] = ChunkReader.isBuiltIn(directory.fields().get(i).name());
+        }
+        return builtIn;
+    }
+
+    /**
+     * Returns false only if no line and no value has the character, which is not a letter. The
+     * lengths and indexes in a template can equal any character, so each literal is checked.
+     */
+    boolean mayHaveCharacter(byte character) {
+        if (directory.fields().stream().anyMatch(field -> field.bounds().mayHave(character)))
+            return true;
+        byte[] text = {character};
+        if (!directory.templates().bounds().mayHave(character)) return false;
+        return templateColumn.search(text).stream()
+                .anyMatch(index -> template(index + 1).hasInLiteral(text));
     }
 
     void appendValue(int column, int row, ByteSink out) {

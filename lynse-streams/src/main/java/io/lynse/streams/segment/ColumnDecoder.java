@@ -2,6 +2,7 @@ package io.lynse.streams.segment;
 
 import io.lynse.query.event.FieldType;
 import io.lynse.query.source.AsciiSearch;
+import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.BloomPages;
@@ -163,8 +164,14 @@ final class ColumnDecoder implements FieldColumn {
             return integers.get(code - 1);
         scratch.truncate(0);
         appendText(code, scratch);
-        if (type == FieldType.DOUBLE) return ShortDecimals.parse(scratch.array(), scratch.size());
+        if (type == FieldType.DOUBLE && scratch.size() < FieldType.WIDE_INTEGER_DIGITS_MIN)
+            return ShortDecimals.parse(scratch.array(), scratch.size());
         return type.decode(scratch.array(), 0, scratch.size());
+    }
+
+    /** Returns {@link ChunkReader#isSearchable} for a value, mostly without decoding it. */
+    boolean isSearchable(int code) {
+        return type(code) != FieldType.DOUBLE || ChunkReader.isSearchable(decode(code));
     }
 
     FieldType type(int code) {

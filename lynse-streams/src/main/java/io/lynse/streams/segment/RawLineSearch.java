@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Finds the rows of a chunk whose raw line contains a text, mostly without restoring the lines.
+ * Finds the rows of a chunk whose raw line or attribute contains a text, mostly without restoring
+ * the lines.
  *
  * <p>A match lies inside a literal of the template, inside the value of a hole, or across the edge
  * of a hole. The first two cases take one search per distinct template and per distinct value. For
@@ -18,6 +19,9 @@ import java.util.BitSet;
  * each hole as any text within the {@link ValueBounds} of its column. Bit i of its state means that
  * the first i + 1 characters of the text may end at the current position. Only if the automaton
  * finds a possible match are the rows restored, and only the part that such a match can cover.
+ *
+ * <p>An attribute is a field of the template that is not a hole. It takes one search per distinct
+ * value.
  */
 final class RawLineSearch {
     private static final int[] NO_COLUMNS = new int[0];
@@ -30,14 +34,16 @@ final class RawLineSearch {
      * 2i, and hole i is piece 2i + 1.
      *
      * @param columns the holes' columns that have a matching value
+     * @param attributes the attributes' columns that have a matching value
      * @param firstPiece the start of the pieces to restore, or -1 if no match can cross an edge
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record RowTest(boolean always, int[] columns, int firstPiece, int lastPiece) {
-        static final RowTest ALWAYS = new RowTest(true, NO_COLUMNS, -1, -1);
+    private record RowTest(
+            boolean always, int[] columns, int[] attributes, int firstPiece, int lastPiece) {
+        static final RowTest ALWAYS = new RowTest(true, NO_COLUMNS, NO_COLUMNS, -1, -1);
 
         boolean never() {
-            return !always && columns.length == 0 && firstPiece < 0;
+            return !always && columns.length == 0 && attributes.length == 0 && firstPiece < 0;
         }
     }
 
@@ -49,6 +55,7 @@ final class RawLineSearch {
     private final long[] positionsOfByte = new long[256];
 
     private final @Nullable BitSet[] matchingValues;
+    private final @Nullable BitSet[] matchingAttributes;
     private final ByteSink line = new ByteSink();
 
     private RawLineSearch(ChunkDecoder chunk, byte[] text) {
@@ -59,6 +66,7 @@ final class RawLineSearch {
         for (int upper = 'A'; upper <= 'Z'; upper++)
             positionsOfByte[upper] = positionsOfByte[upper | 0x20];
         matchingValues = new BitSet[chunk.directory().fields().size()];
+        matchingAttributes = new BitSet[matchingValues.length];
     }
 
     /** Returns the candidates that contain the text, which is in lower case and not empty. */
@@ -71,9 +79,22 @@ final class RawLineSearch {
         for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
             line.truncate(0);
             chunk.appendRaw(row, line);
-            if (AsciiSearch.indexOf(line.array(), 0, line.size(), text) < 0) rows.clear(row);
+            if (AsciiSearch.indexOf(line.array(), 0, line.size(), text) < 0
+                    && !attributeContains(chunk, row, text, line)) rows.clear(row);
         }
         return rows;
+    }
+
+    private static boolean attributeContains(
+            ChunkDecoder chunk, int row, byte[] text, ByteSink value) {
+        for (int index : chunk.attributeColumns(chunk.templateOfRow(row))) {
+            ColumnDecoder column = chunk.column(index);
+            value.truncate(0);
+            column.appendText(column.code(row), value);
+            if (AsciiSearch.indexOf(value.array(), 0, value.size(), text) >= 0
+                    && column.isSearchable(column.code(row))) return true;
+        }
+        return false;
     }
 
     private BitSet matchingRows(BitSet candidates) {
@@ -106,6 +127,8 @@ final class RawLineSearch {
         var passing = new BitSet();
         for (int column : test.columns)
             passing.or(chunk.column(column).rowsWith(matchingValues(column)));
+        for (int column : test.attributes)
+            passing.or(chunk.column(column).rowsWith(matchingAttributes(column)));
         rows.and(passing);
     }
 
@@ -131,6 +154,8 @@ final class RawLineSearch {
         if (test.always) return true;
         for (int column : test.columns)
             if (matchingValues(column).get(chunk.column(column).code(row) - 1)) return true;
+        for (int column : test.attributes)
+            if (matchingAttributes(column).get(chunk.column(column).code(row) - 1)) return true;
         if (test.firstPiece < 0) return false;
         RowTemplate template = chunk.templateOfRow(row);
         line.truncate(0);
@@ -150,16 +175,28 @@ final class RawLineSearch {
         return matches;
     }
 
-    private RowTest plan(RowTemplate template) {
-        int[] holes = template.holeColumns();
-        for (int i = 0; i <= holes.length; i++) {
-            if (AsciiSearch.indexOf(
-                            template.bytes(),
-                            template.literalStart(i),
-                            template.literalEnd(i),
-                            text)
-                    >= 0) return RowTest.ALWAYS;
+    private BitSet matchingAttributes(int column) {
+        BitSet matches = matchingAttributes[column];
+        if (matches == null) {
+            matches = (BitSet) matchingValues(column).clone();
+            for (int i = matches.nextSetBit(0); i >= 0; i = matches.nextSetBit(i + 1))
+                if (!chunk.column(column).isSearchable(i + 1)) matches.clear(i);
+            matchingAttributes[column] = matches;
         }
+        return matches;
+    }
+
+    private int[] attributesWithMatch(RowTemplate template) {
+        int[] attributes = chunk.attributeColumns(template);
+        if (attributes.length == 0) return NO_COLUMNS;
+        return Arrays.stream(attributes)
+                .filter(column -> !matchingAttributes(column).isEmpty())
+                .toArray();
+    }
+
+    private RowTest plan(RowTemplate template) {
+        if (template.hasInLiteral(text)) return RowTest.ALWAYS;
+        int[] holes = template.holeColumns();
         var columns = new int[holes.length];
         int columnCount = 0;
         for (int column : holes)
@@ -188,7 +225,12 @@ final class RawLineSearch {
                                             : startInHole(holes[index])))
                             & ~matchBit;
         }
-        return new RowTest(false, Arrays.copyOf(columns, columnCount), firstPiece, lastPiece);
+        return new RowTest(
+                false,
+                Arrays.copyOf(columns, columnCount),
+                attributesWithMatch(template),
+                firstPiece,
+                lastPiece);
     }
 
     /** Advances partial matches to the end of a literal. Sets the match bit if one completes. */

@@ -2,6 +2,7 @@ package io.lynse.streams.segment;
 
 import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.LogEvent;
+import io.lynse.query.source.AsciiSearch;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
 
@@ -138,6 +139,15 @@ final class RowTemplate {
 
     int literalEnd(int literal) {
         return literalEnds[literal];
+    }
+
+    /** Returns whether one of the literals contains the lower-case text, ignoring ASCII case. */
+    boolean hasInLiteral(byte[] text) {
+        for (int i = 0; i < literalStarts.length; i++) {
+            if (AsciiSearch.indexOf(bytes, literalStarts[i], literalEnds[i], text) >= 0)
+                return true;
+        }
+        return false;
     }
 
     void appendLiteral(int literal, ByteSink out) {

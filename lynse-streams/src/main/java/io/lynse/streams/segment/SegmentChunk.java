@@ -1,6 +1,8 @@
 package io.lynse.streams.segment;
 
+import io.lynse.query.source.AnsiFreeChunkReader;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 
 /**
@@ -8,7 +10,8 @@ import io.lynse.query.source.EventChunk;
  *
  * @param cacheKey its key in the {@link DirectoryCache}
  */
-record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry, long cacheKey)
+record SegmentChunk(
+        SegmentFile file, long offset, ChunkEntry entry, long cacheKey, EscapeMarker.Cache escapes)
         implements EventChunk {
     @Override
     public int size() {
@@ -37,6 +40,10 @@ record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry, long cacheK
 
     @Override
     public ChunkReader open() {
-        return new SegmentChunkReader(this, () -> {});
+        return open(() -> {});
+    }
+
+    ChunkReader open(Runnable onClose) {
+        return new AnsiFreeChunkReader(new SegmentChunkReader(this, onClose), size());
     }
 }

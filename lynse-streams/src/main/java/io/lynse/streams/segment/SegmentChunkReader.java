@@ -2,9 +2,11 @@ package io.lynse.streams.segment;
 
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.FieldSummary;
 import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.ValueBounds;
 
 import org.jspecify.annotations.Nullable;
 
@@ -69,15 +71,22 @@ final class SegmentChunkReader implements ChunkReader {
 
     @Override
     public Map<String, Object> fields(int row) {
+        return file.readForQuery(() -> values(row, decoder().templateOfRow(row).fieldColumns()));
+    }
+
+    @Override
+    public Map<String, Object> attributes(int row) {
         return file.readForQuery(
-                () -> {
-                    var fields = new LinkedHashMap<String, Object>();
-                    for (int index : decoder().templateOfRow(row).fieldColumns()) {
-                        ColumnDecoder column = decoder().column(index);
-                        fields.put(column.info().name(), column.decode(column.code(row)));
-                    }
-                    return fields;
-                });
+                () -> values(row, decoder().attributeColumns(decoder().templateOfRow(row))));
+    }
+
+    private Map<String, Object> values(int row, int[] columns) {
+        var values = new LinkedHashMap<String, Object>();
+        for (int index : columns) {
+            ColumnDecoder column = decoder().column(index);
+            values.put(column.info().name(), column.decode(column.code(row)));
+        }
+        return values;
     }
 
     @Override
@@ -102,6 +111,29 @@ final class SegmentChunkReader implements ChunkReader {
         if (rows.isEmpty()) return;
         byte[] text = asciiText.getBytes(StandardCharsets.US_ASCII);
         rows.and(file.readForQuery(() -> RawLineSearch.matchingRows(decoder(), text, rows)));
+    }
+
+    @Override
+    public boolean has(EscapeMarker marker) {
+        return chunk.escapes().has(marker, this::search);
+    }
+
+    private boolean search(EscapeMarker marker) {
+        byte[] text = marker.text().getBytes(StandardCharsets.US_ASCII);
+        if (!file.readForQuery(() -> decoder().mayHaveCharacter(text[0]))) return false;
+        var rows = new BitSet();
+        rows.set(0, chunk.size());
+        retainContaining(marker.text(), rows);
+        return !rows.isEmpty();
+    }
+
+    @Override
+    public boolean isUncolouredInEveryRow(String field) {
+        ColumnDecoder column = file.readForQuery(this::decoder).column(field);
+        if (column == null || column.info().rowCount() < chunk.size()) return false;
+        ValueBounds bounds = column.info().bounds();
+        return !bounds.mayContain(lowerCase(EscapeMarker.ESC.text()))
+                && !bounds.mayContain(lowerCase(EscapeMarker.RSYSLOG_ESC.text()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.lynse.streams.segment;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import java.util.zip.CRC32;
 
 /**
  * An immutable file with the events of one stream. {@link SegmentFormat} describes its bytes. An
- * instance keeps only the chunk index on the heap, about 100 bytes per chunk. The file must not be
+ * instance keeps only the chunk index on the heap, about 120 bytes per chunk. The file must not be
  * moved or deleted before {@link #close}. Thread-safe.
  */
 public final class SegmentFile implements AutoCloseable {
@@ -148,7 +149,7 @@ public final class SegmentFile implements AutoCloseable {
         long offset = SegmentFormat.HEADER_BYTES;
         long cacheKey = DirectoryCache.newKeys(entries.size());
         for (ChunkEntry entry : entries) {
-            index.add(new SegmentChunk(this, offset, entry, cacheKey++));
+            index.add(new SegmentChunk(this, offset, entry, cacheKey++, new EscapeMarker.Cache()));
             offset += entry.bytes();
         }
         return List.copyOf(index);

@@ -1,6 +1,7 @@
 package io.lynse.streams.segment;
 
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 
 import java.io.IOException;
@@ -8,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The chunk index of a segment whose bytes are located again for each chunk. Immutable. */
+/** The chunk index of a segment whose bytes are located again for each chunk. Thread-safe. */
 public final class SegmentIndex {
     // Upper bounds of an encoded ChunkEntry, and of the index frame's other bytes and the footer.
     private static final long ENTRY_BYTES_MAX = 83;
@@ -32,10 +33,12 @@ public final class SegmentIndex {
 
     private final SegmentDescription description;
     private final List<ChunkEntry> entries;
+    private final List<EscapeMarker.Cache> escapes;
 
     private SegmentIndex(SegmentDescription description, List<ChunkEntry> entries) {
         this.description = description;
         this.entries = entries;
+        escapes = entries.stream().map(_ -> new EscapeMarker.Cache()).toList();
     }
 
     /** Returns how many bytes at the end of a segment suffice for {@link #read}. */
@@ -69,7 +72,7 @@ public final class SegmentIndex {
         var chunks = new ArrayList<EventChunk>(entries.size());
         long offset = SegmentFormat.HEADER_BYTES;
         for (ChunkEntry entry : entries) {
-            chunks.add(new LocatedChunk(locator, offset, entry));
+            chunks.add(new LocatedChunk(locator, offset, entry, escapes.get(chunks.size())));
             offset += entry.bytes();
         }
         return chunks;
@@ -79,11 +82,17 @@ public final class SegmentIndex {
         private final ChunkLocator locator;
         private final long offset;
         private final ChunkEntry entry;
+        private final EscapeMarker.Cache chunkEscapes;
 
-        LocatedChunk(ChunkLocator locator, long offset, ChunkEntry entry) {
+        LocatedChunk(
+                ChunkLocator locator,
+                long offset,
+                ChunkEntry entry,
+                EscapeMarker.Cache chunkEscapes) {
             this.locator = locator;
             this.offset = offset;
             this.entry = entry;
+            this.chunkEscapes = chunkEscapes;
         }
 
         @Override
@@ -121,8 +130,8 @@ public final class SegmentIndex {
                             corruption -> {
                                 throw bytes.onCorruption(corruption);
                             });
-            return new SegmentChunkReader(
-                    new SegmentChunk(file, offset, entry, DirectoryCache.NO_KEY), bytes::release);
+            return new SegmentChunk(file, offset, entry, DirectoryCache.NO_KEY, chunkEscapes)
+                    .open(bytes::release);
         }
     }
 }

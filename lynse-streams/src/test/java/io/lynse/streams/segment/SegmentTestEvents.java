@@ -89,6 +89,10 @@ final class SegmentTestEvents {
         for (Slice slice : slices)
             event.set(slice.name, slice.type, raw, slice.offset, slice.length);
         if (random.nextBoolean()) event.set("host", FieldType.STRING, "Host-" + random.nextInt(3));
+        if (irregular && random.nextInt(3) == 0) {
+            Value attribute = value(random.nextInt(KINDS));
+            event.set("attribute", attribute.type, attribute.text);
+        }
         return event;
     }
 
