@@ -4,6 +4,7 @@ import io.lynse.query.event.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -88,9 +89,11 @@ public interface ChunkReader extends AutoCloseable {
         };
     }
 
-    /** Returns whether a search for text reads the value. A double has no fixed spelling. */
+    /**
+     * Returns whether a search for text reads the value. Doubles and times have no fixed spelling.
+     */
     static boolean isSearchable(Object value) {
-        return !(value instanceof Double);
+        return !(value instanceof Double || value instanceof Instant);
     }
 
     /** Releases the chunk's segment, so that a cache can evict it. */

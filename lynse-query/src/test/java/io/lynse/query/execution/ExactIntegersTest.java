@@ -80,7 +80,7 @@ class ExactIntegersTest {
         assertThat(
                         shards.run(
                                         "| stats dc(id) as n, values(id) as all, min(id) as low,"
-                                            + " max(id) as high")
+                                                + " max(id) as high")
                                 .rows())
                 .containsExactly(
                         Map.of(
@@ -128,7 +128,7 @@ class ExactIntegersTest {
                 InMemoryShard.event(3).set("id", FieldType.DOUBLE, "1234567890123456789.5"));
         shards.b.append(InMemoryShard.event(4, "id", WIDE));
 
-        assertThat(ids("| stats count by id")).containsExactly(1234567890123456789.5, WIDE, NEXT);
+        assertThat(ids("| stats count by id")).containsExactly(1.2345678901234568E18, WIDE, NEXT);
         assertThat(ids("id=" + WIDE)).containsExactly(WIDE, WIDE);
     }
 }

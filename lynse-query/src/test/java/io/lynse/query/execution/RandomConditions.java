@@ -147,7 +147,9 @@ final class RandomConditions {
                 : quote(value);
     }
 
-    /** Text matches the line, or the value of a field that is neither built in nor a double. */
+    /**
+     * Text matches the line, or the value of a field, except built-in fields, doubles and times.
+     */
     private static Generated textTest(String text, Predicate<String> test) {
         var skipped =
                 Set.of("_time", "index", "host", "_source", "_sourcetype", "source", "sourcetype");
@@ -155,15 +157,21 @@ final class RandomConditions {
                 text,
                 ATOM,
                 row -> {
+                    boolean unspecified = false;
                     for (Map.Entry<String, Object> field : row.entrySet()) {
                         Object value = field.getValue();
-                        if (value == null
-                                || value instanceof Double
-                                || skipped.contains(field.getKey())) continue;
-                        if (!test.test(text(value))) continue;
-                        NaiveValues.requireKnownType(value);
-                        return true;
+                        if (skipped.contains(field.getKey())) continue;
+                        switch (value) {
+                            case String _, Long _, Boolean _ -> {
+                                if (test.test(text(value))) return true;
+                            }
+                            case NaiveValues.AnyType(String any) -> unspecified |= test.test(any);
+                            // The model knows neither the type nor the spelling of these.
+                            case NaiveAggregates.Rounded _, List<?> _ -> unspecified = true;
+                            case null, default -> {}
+                        }
                     }
+                    if (unspecified) throw new NaiveValues.UnspecifiedResult();
                     return false;
                 });
     }
