@@ -192,6 +192,14 @@ class LogCommandsIT {
     }
 
     @Test
+    void ingestNamesAJsonLineThatLosesItsFields() throws IOException {
+        Files.writeString(Path.of(file), "{\"a\":1}\n{\"a\":2,}\n");
+        server.on(INGEST, _ -> stored("c"));
+        assertThat(run("ingest", file)).isZero();
+        assertThat(err.toString()).contains("line 2");
+    }
+
+    @Test
     void ingestOfRowsStopsAtAPermanentError() throws IOException {
         Files.writeString(Path.of(file), "time,message\n" + "1700000000,a\n".repeat(20_001));
         respond(ITEMS, 401, "{\"error\":{\"code\":\"INVALID_TOKEN\",\"message\":\"wrong key\"}}");

@@ -8,7 +8,9 @@ import io.lynse.cli.client.TerminalText;
 import io.lynse.cli.ingest.Batches.Batch;
 import io.lynse.cli.ingest.FormatOptions.Format;
 import io.lynse.cli.rowfile.RowFileException;
+import io.lynse.query.event.LogEvent;
 import io.lynse.query.extract.EpochTimes;
+import io.lynse.query.extract.FieldExtractor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -62,7 +65,7 @@ final class FileIngest implements RecordSink {
             input.skipNBytes(
                     (long) marks * BYTE_ORDER_MARK.getBytes(StandardCharsets.UTF_8).length);
             switch (InputFormat.detect(name, sample.substring(marks), input.hasEnded(), options)) {
-                case InputFormat.Lines _ -> readLines(input, sample.isBlank());
+                case InputFormat.Lines _ -> readLines(input, sample.substring(marks));
                 case InputFormat.Json _ -> readJson(input);
                 case InputFormat.Table table -> readTable(input, table);
             }
@@ -73,7 +76,8 @@ final class FileIngest implements RecordSink {
         batches.flush();
     }
 
-    private void readLines(InputPump input, boolean blank) throws IOException {
+    private void readLines(InputPump input, String sample) throws IOException {
+        boolean blank = sample.isBlank();
         if (!blank && (options.describesTime() || options.decimal != null)) {
             throw unclear(
                     "the input is read as lines, but --time-field, --date-order, --time-format and"
@@ -83,12 +87,30 @@ final class FileIngest implements RecordSink {
                 && options.format == Format.AUTO
                 && InputFormat.TABLE_NAME.matcher(name).matches())
             note("reading lines, because no row is a header. To read rows, pass --format csv.");
+        warnAboutInvalidJson(
+                input.hasEnded() ? sample : sample.substring(0, sample.lastIndexOf('\n') + 1));
         route = IngestRoute.LINES;
         var lines =
                 new LineBatcher(
                         batches, options.multiline, options.zone(), line -> skip(line, TOO_LONG));
         drain(input, lines::add);
         lines.finish();
+    }
+
+    // Only the sample is checked, because parsing every line twice would slow down all imports.
+    private void warnAboutInvalidJson(String sample) {
+        var event = new LogEvent();
+        List<String> lines = sample.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).stripTrailing();
+            if (!line.startsWith("{\"") || !line.endsWith("}")) continue;
+            byte[] json = event.reset(line).rawBytes();
+            if (FieldExtractor.json(json, 0, json.length, event)) continue;
+            note(
+                    "line %d is not valid JSON. Such lines are stored as text, without their members as fields."
+                            .formatted(i + 1));
+            return;
+        }
     }
 
     private void readJson(InputPump input) throws IOException {

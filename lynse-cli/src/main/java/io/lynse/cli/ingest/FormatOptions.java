@@ -70,7 +70,8 @@ final class FormatOptions {
     @Option(
             names = "--time-format",
             paramLabel = "PATTERN",
-            description = "CSV and JSON: a Java pattern of the time, such as 'yyyy.DDD HH:mm'")
+            description =
+                    "CSV and JSON: a Java pattern of the time, such as 'yyyy.DDD HH:mm', or serial")
     @Nullable String timeFormat;
 
     @Option(names = "--delimiter", paramLabel = "CHAR", description = "CSV: one character, or tab")

@@ -115,6 +115,7 @@ sealed interface InputFormat {
         if (text.startsWith("[")) return true;
         if (pieces.isEmpty()) return text.contains("\n");
         return pieces.getFirst().spansLines()
+                || text.lines().limit(1).anyMatch(line -> line.stripTrailing().endsWith("},"))
                 || (pieces.size() > 1
                         && pieces.get(1).isObject()
                         && pieces.get(1).line() == pieces.getFirst().line());

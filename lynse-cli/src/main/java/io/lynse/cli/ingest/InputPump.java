@@ -20,8 +20,7 @@ import java.util.function.Consumer;
  */
 final class InputPump extends InputStream {
 
-    static final int SAMPLE_BYTES = 256 << 10;
-
+    private static final int SAMPLE_BYTES = 256 << 10;
     private static final Duration SAMPLE_DELAY = Duration.ofMillis(500);
     private static final int QUEUED_CHUNKS_MAX = 32;
 

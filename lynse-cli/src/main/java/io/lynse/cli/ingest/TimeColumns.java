@@ -131,6 +131,11 @@ final class TimeColumns {
             for (int column : usual) {
                 if (mostly(column, text -> !TimeValues.isNumber(text) && !TimeValues.isClock(text)))
                     throw unreadable(column, values(column).getFirst());
+                if (mostly(column, TimeValues::isSerial)) {
+                    throw new IllegalArgumentException(
+                            "the numbers in column %s may be a spreadsheet's dates. If they are, pass --time-format serial. Otherwise pass --time-field."
+                                    .formatted(quote(names.get(column))));
+                }
             }
             // Under an unusual name, a large number is more often an id than a time.
             dates = where(isTime.and(text -> !TimeValues.isNumber(text)));

@@ -39,6 +39,12 @@ final class TimeValues {
         YMD
     }
 
+    /** The pattern that selects a spreadsheet's count of days. */
+    static final String SERIAL = "serial";
+
+    private static final LocalDate SERIAL_START = LocalDate.of(1899, 12, 30);
+    private static final Pattern SERIAL_NUMBER = Pattern.compile("[345]\\d{4}(?:[.,]\\d+)?");
+
     private static final int CHARS_MAX = 80;
     private static final int TWO_DIGIT_YEAR_PIVOT = 69;
     private static final List<String> MONTHS =
@@ -85,6 +91,7 @@ final class TimeValues {
     private final ZoneId zone;
     private final @Nullable DateOrder order;
     private final @Nullable DateTimeFormatter format;
+    private final boolean serial;
     private final LineParser parser;
 
     /**
@@ -92,14 +99,16 @@ final class TimeValues {
      *
      * @param order if null, a date of three numbers must start with a four-digit year, or be a date
      *     with dots, which starts with the day
-     * @param pattern a {@link DateTimeFormatter} pattern that replaces all other forms
+     * @param pattern a {@link DateTimeFormatter} pattern or {@link #SERIAL}, which replaces all
+     *     other forms
      * @throws IllegalArgumentException if the pattern is invalid
      */
     TimeValues(ZoneId zone, @Nullable DateOrder order, @Nullable String pattern) {
         this.zone = zone;
         this.order = order;
+        serial = SERIAL.equals(pattern);
         format =
-                pattern == null
+                pattern == null || serial
                         ? null
                         : new DateTimeFormatterBuilder()
                                 .parseCaseInsensitive()
@@ -113,6 +122,11 @@ final class TimeValues {
         return value.length() <= CHARS_MAX && CLOCK_ALONE.matcher(normalize(value)).matches();
     }
 
+    /** Returns whether the value can be a spreadsheet's number for a day from 1982 to 2064. */
+    static boolean isSerial(String value) {
+        return SERIAL_NUMBER.matcher(value).matches();
+    }
+
     static boolean isNumber(String value) {
         return NUMBER.matcher(value).matches() && !DATE_AND_CLOCK.matcher(value).matches();
     }
@@ -121,6 +135,7 @@ final class TimeValues {
     long parse(String value) {
         if (value.length() > CHARS_MAX) return NONE;
         try {
+            if (serial) return isSerial(value) ? serial(value) : NONE;
             if (format != null) return formatted(format.parse(value));
             String text = normalize(value);
             Matcher date = DATE_AND_CLOCK.matcher(text);
@@ -146,6 +161,12 @@ final class TimeValues {
     private long standard(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return parser.parseTime(bytes, 0, bytes.length);
+    }
+
+    private long serial(String value) {
+        double days = Double.parseDouble(value.replace(',', '.'));
+        long millis = Math.round(days * TimeUnit.DAYS.toMillis(1));
+        return formatted(SERIAL_START.atStartOfDay().plus(millis, ChronoUnit.MILLIS));
     }
 
     private long formatted(TemporalAccessor parsed) {

@@ -157,6 +157,7 @@ class RecordFormatsTest implements RecordSink {
                     time,n;03/04/26 09:15:02,1                             | --date-order
                     a,b;2026-03-04 09:15:02,2026-03-05 09:15:02            | --time-field
                     time,n;2026.063 09h15,1                                | --time-format
+                    time,n;46095.3854282407,1                              | --time-format serial
                     time,n;09:15:02,1                                      | --time-field
                     """)
     void anUnclearTimeNamesTheOptionThatDecides(String rows, String option) {
@@ -177,12 +178,14 @@ class RecordFormatsTest implements RecordSink {
                 "{\"at\":{\"day\":\"4 March 2026\",\"clock\":\"9:15 pm\"}}\n",
                 "--time-field=at.day",
                 "--time-field=at.clock");
+        read("time,n\n46095.3854398148,1\n", "--time-format=serial");
         read("time,n\n09:15:02,1\n", "--time-field=none");
         assertThat(times)
                 .containsExactly(
                         "2026-04-03T07:15:00Z",
                         "2026-03-04T09:15:00Z",
                         "2026-03-04T21:15:00Z",
+                        TIME,
                         "none");
     }
 
@@ -248,6 +251,7 @@ class RecordFormatsTest implements RecordSink {
                         + "  }\n"
                         + "]\n",
                 "[{\"a\":\"x } y\",\"b\":[{}]},{\"n\":1.10}]",
+                "{\"a\":\"x } y\",\"b\":[{}]},\n{\"n\":1.10},\n",
                 "{\r\n\"a\": \"x } y\",\r\n\"b\": [\r\n{}\r\n]\r\n}\r\n{\r\n\"n\": 1.10\r\n}",
                 "{\"a\":\"x } y\",\"b\":[{}]}{\"n\":1.10}",
                 "[{\"a\":\"x } y\",\"b\":[{}]}]\n[{\"n\":1.10},]"

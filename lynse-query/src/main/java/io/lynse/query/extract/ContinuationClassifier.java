@@ -116,9 +116,9 @@ public final class ContinuationClassifier {
         boolean indented = firstIndent >= 0 && indent > firstIndent;
         boolean hasTime = parsedNanos != NONE;
         boolean json = text.isJsonObject() && (!indented || afterRecord);
-        // A timestamp that names no day still shows where an event starts.
-        if ((hasTime || parser.hadUnreadableTimestamp())
-                && (json || text.hasOwnTimestamp(indented)))
+        // A timestamp that cannot be read still shows where an event starts.
+        boolean stamped = hasTime || parser.hadUnreadableTimestamp() || text.resemblesTimestamp();
+        if (stamped && (json || text.hasOwnTimestamp(indented)))
             return begin(parsedNanos, indent, true, json);
         if (json || (!indented && line.find(LogEvent.HOST) != null && text.startsWithKey())) {
             if (!dated) return begin(NONE, indent, false, json);

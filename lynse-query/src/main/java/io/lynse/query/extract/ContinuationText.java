@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 /** Examines the text of one trimmed line for {@link ContinuationClassifier}. Not thread-safe. */
 final class ContinuationText {
     private static final int EXAMINED_BYTES = 256;
+    private static final int TIMESTAMP_BYTES_MAX = 32;
     private static final byte ESCAPE = 0x1B;
 
     /** Loggers that align the level on the right indent ordinary lines. */
@@ -126,6 +127,15 @@ final class ContinuationText {
                     && (isClock(i) || parser.parseTime(bytes, i, end - i) != NONE)) return i;
         }
         return -1;
+    }
+
+    /** Returns whether the line starts with a number and a time of day, in whatever format. */
+    boolean resemblesTimestamp() {
+        if (!isDigit(at(start)) && !(at(start) == '[' && isDigit(at(start + 1)))) return false;
+        for (int i = start; i < start + TIMESTAMP_BYTES_MAX; i++) {
+            if (isClock(i)) return true;
+        }
+        return false;
     }
 
     private boolean isClock(int i) {

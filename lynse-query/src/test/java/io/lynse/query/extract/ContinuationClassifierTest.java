@@ -45,6 +45,7 @@ class ContinuationClassifierTest {
                     F|09:15:02.123 [main] ERROR a time without a day
                     C|java.lang.Error: no
                     F|03/04/2026 09:15:02 an ambiguous date
+                    F|2026年3月4日09:15:02 an unknown format
                     """,
                     """
                     F|{"level":"info"}
