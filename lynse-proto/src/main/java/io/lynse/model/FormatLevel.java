@@ -14,5 +14,11 @@ public final class FormatLevel {
     /** Also text, sparse and named vectors, blobs, paged reads and deletes by filter. */
     public static final int ATTACHMENTS = 2;
 
+    /** Also log events with ids, which are stored once. */
+    public static final int EVENT_IDS = 3;
+
+    /** The level of this build. */
+    public static final int LATEST = EVENT_IDS;
+
     private FormatLevel() {}
 }

@@ -116,7 +116,11 @@ final class StreamCommits implements DatasetFiles {
             throws IOException {
         var manifest =
                 new StreamManifest(
-                        generation() + 1, snapshot.changedLsn(), snapshot.lastSequence(), streams);
+                        generation() + 1,
+                        snapshot.changedLsn(),
+                        snapshot.lastSequence(),
+                        streams,
+                        snapshot.eventIds());
         prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
     }
 

@@ -6,6 +6,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.query.event.IngestEntries;
 import io.lynse.query.source.EventSource;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;
@@ -19,6 +20,7 @@ import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamCommit;
@@ -281,11 +283,11 @@ public final class StreamDataset implements Dataset, EventSource {
         availability.requireWritable();
         String overLimit =
                 table.firstStreamOverLimit(
-                        append.batches().stream().map(StreamOperation.NamedBatch::stream).toList());
+                        append.batches().stream().map(NamedBatch::stream).toList());
         if (overLimit != null) {
             return new ApplyResult.Rejected(
                     LynseError.invalid(
-                            "index",
+                            IngestEntries.STREAM_LIMIT_FIELD,
                             "cannot create the stream "
                                     + overLimit
                                     + ": a shard group has at most "
@@ -296,16 +298,12 @@ public final class StreamDataset implements Dataset, EventSource {
         if (collection == null) collection = new StoredCollection(ID, previous);
         if (!flusher.awaitRoom()) availability.suspendAfter(previous);
         availability.requireWritable();
-        flusher.onAppended(
-                table.append(
-                        lsn,
-                        append.arrivalMillis(),
-                        append.blockBytesMax(),
-                        append.batches().stream()
-                                .map(each -> Map.entry(each.stream(), each.batch()))
-                                .toList()));
-        counters.appendedEvents().add(append.events());
-        return new ApplyResult.EventsAppended(append.events());
+        StreamTable.Appended appended =
+                table.append(lsn, append.arrivalMillis(), append.blockBytesMax(), append.batches());
+        flusher.onAppended(appended.blocks());
+        long events = append.events() - appended.skipped().repeated().cardinality();
+        counters.appendedEvents().add(events);
+        return new ApplyResult.EventsAppended(events, appended.skipped());
     }
 
     private ApplyResult.Result expire(Lsn lsn, long beforeMillis) {
@@ -320,7 +318,7 @@ public final class StreamDataset implements Dataset, EventSource {
             requestCheckpoint.run();
         }
         availability.requireWritable();
-        onExpired(lsn, table.expire(lsn, block -> block.lastArrivalMillis() < beforeMillis));
+        onExpired(lsn, table.expire(lsn, beforeMillis));
         return new ApplyResult.DatabaseChanged();
     }
 

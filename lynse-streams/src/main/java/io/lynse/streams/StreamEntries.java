@@ -8,9 +8,11 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Names;
 import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.EventId;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
+import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
 import io.lynse.wire.v1.AppendEvents;
@@ -40,6 +42,7 @@ public final class StreamEntries {
     public static boolean supports(int type, int version) {
         return version == VERSION
                 && (type == EntryType.APPEND_EVENTS_VALUE
+                        || type == EntryType.APPEND_EVENTS_WITH_IDS_VALUE
                         || type == EntryType.EXPIRE_BLOCKS_VALUE
                         || type == EntryType.RECORD_REMOTE_BLOCK_VALUE
                         || type == EntryType.SEAL_BLOCKS_VALUE);
@@ -62,7 +65,9 @@ public final class StreamEntries {
                     UnsafeByteOperations.unsafeWrap(payload.duplicate()).newCodedInput();
             in.enableAliasing(true);
             return switch (type) {
-                case EntryType.APPEND_EVENTS_VALUE -> append(AppendEvents.parseFrom(in));
+                case EntryType.APPEND_EVENTS_VALUE -> append(AppendEvents.parseFrom(in), false);
+                case EntryType.APPEND_EVENTS_WITH_IDS_VALUE ->
+                        append(AppendEvents.parseFrom(in), true);
                 case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
                 case EntryType.SEAL_BLOCKS_VALUE -> seal(SealBlocks.parseFrom(in));
                 default -> recordRemote(RecordRemoteBlock.parseFrom(in));
@@ -75,16 +80,21 @@ public final class StreamEntries {
         }
     }
 
-    private static DecodedEntry append(AppendEvents message) {
+    private static DecodedEntry append(AppendEvents message, boolean withIds) {
         require(message.getArrivalMillis() >= 0, "arrival_millis is out of range");
         require(message.getBlockBytesMax() > 0, "block_bytes_max must be positive");
         require(message.getStreamsCount() > 0, "the entry has no events");
-        var batches = new ArrayList<StreamOperation.NamedBatch>();
+        var batches = new ArrayList<NamedBatch>();
         for (StreamBatch each : message.getStreamsList()) {
             String name = streamName(each.getStream());
             EventBatch batch = EventBatch.parse(each.getEvents().toByteArray());
             require(batch.count() > 0, "the batch of stream " + name + " has no events");
-            batches.add(new StreamOperation.NamedBatch(name, batch));
+            ByteBuffer ids = ByteBuffer.wrap(each.getIds().toByteArray());
+            require(
+                    ids.capacity() == 0
+                            || (withIds && ids.capacity() == (long) batch.count() * EventId.BYTES),
+                    "the ids of stream " + name + " do not match its events or the entry type");
+            batches.add(new NamedBatch(name, batch, ids));
         }
         return new DecodedEntry(
                 new StreamOperation.Append(

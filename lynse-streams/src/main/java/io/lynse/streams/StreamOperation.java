@@ -2,18 +2,15 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
-import io.lynse.query.event.EventBatch;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.entry.Operation;
+import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.segment.SegmentObject;
 
 import java.util.List;
 
 /** A decoded log entry of the log streams. */
 public sealed interface StreamOperation extends Operation {
-
-    /** The events of one stream. The batch is not empty. */
-    record NamedBatch(String stream, EventBatch batch) {}
 
     /**
      * Appends events, and creates the streams that do not exist.

@@ -11,6 +11,7 @@ import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamDirectory;
@@ -31,7 +32,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /** The entry that makes a block remote, and its effect on commits and snapshots. */
 class RemoteBlocksIT {
@@ -209,7 +209,13 @@ class RemoteBlocksIT {
                         TestStreams.batch("main", List.of("one")).getEvents().toByteArray());
         try (var table = new StreamTable(directory, SegmentCache.withoutStore(), null)) {
             EventBlock block =
-                    table.append(new Lsn(1), 1, 1, List.of(Map.entry("main", batch))).getFirst();
+                    table.append(
+                                    new Lsn(1),
+                                    1,
+                                    1,
+                                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))))
+                            .blocks()
+                            .getFirst();
 
             table.makeRemote(new Lsn(2), block, List.of(new SegmentObject("key", description)));
             table.publishFlush(block, late);

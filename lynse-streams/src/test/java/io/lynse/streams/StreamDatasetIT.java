@@ -10,6 +10,7 @@ import io.lynse.query.event.EventBatch;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.entry.ApplyResult;
+import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.remote.SegmentCache;
@@ -20,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -127,7 +128,11 @@ class StreamDatasetIT {
         EventBatch batch =
                 EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
         for (int lsn = 1; lsn <= 100_000; lsn++) {
-            table.append(new Lsn(lsn), 1, Long.MAX_VALUE, List.of(Map.entry("main", batch)));
+            table.append(
+                    new Lsn(lsn),
+                    1,
+                    Long.MAX_VALUE,
+                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))));
             try (EventSnapshot snapshot = table.snapshot()) {
                 assertThat(snapshot.chunks("main", 0, 9, lsn - 1).size()).isOne();
             }
@@ -210,14 +215,18 @@ class StreamDatasetIT {
         try (var table =
                 new StreamTable(
                         new StreamDirectory(directory), SegmentCache.withoutStore(), null)) {
-            table.append(new Lsn(1), 1, 1, List.of(Map.entry("main", batch)));
+            table.append(
+                    new Lsn(1),
+                    1,
+                    1,
+                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))));
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
 
-            table.expire(new Lsn(3), _ -> false);
+            table.expire(new Lsn(3), 0);
             try (EventSnapshot snapshot = table.snapshot()) {
                 assertThat(snapshot.streams()).hasSize(1);
             }
-            table.expire(new Lsn(5), _ -> true);
+            table.expire(new Lsn(5), Long.MAX_VALUE);
             try (EventSnapshot snapshot = table.snapshot()) {
                 assertThat(snapshot.streams()).isEmpty();
             }

@@ -2,16 +2,21 @@ package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
+import io.lynse.query.event.EventId;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.ExpireBlocks;
 import io.lynse.wire.v1.SealBlocks;
+import io.lynse.wire.v1.StreamBatch;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -33,6 +38,10 @@ final class StreamModel {
 
     private final Random random;
     private final SortedMap<String, List<ModelBlock>> streams = new TreeMap<>();
+
+    /** The arrival second of each id, oldest first. */
+    private final LinkedHashMap<String, Long> ids = new LinkedHashMap<>();
+
     private long now = 100 * HOUR;
     private long sequence;
 
@@ -48,6 +57,8 @@ final class StreamModel {
             streams.values()
                     .forEach(blocks -> blocks.removeIf(block -> block.lastArrival < before));
             streams.values().removeIf(List::isEmpty);
+            while (!ids.isEmpty() && 1000 * ids.firstEntry().getValue() < before)
+                ids.pollFirstEntry();
             return ExpireBlocks.newBuilder().setArrivedBeforeMillis(before).build();
         }
         if (random.nextInt(20) == 0) {
@@ -76,14 +87,33 @@ final class StreamModel {
                                                     + random.nextLong()
                                                     + "x".repeat(random.nextInt(60)))
                             .toList();
-            entry.addStreams(TestStreams.batch(stream, lines));
-            append(
-                    streams.computeIfAbsent(stream, _ -> new ArrayList<>()),
-                    lines,
-                    arrival,
-                    bytesMax);
+            var batch = TestStreams.batch(stream, lines).toBuilder();
+            List<String> stored = random.nextInt(3) == 0 ? addIds(batch, lines, arrival) : lines;
+            entry.addStreams(batch);
+            if (!stored.isEmpty())
+                append(
+                        streams.computeIfAbsent(stream, _ -> new ArrayList<>()),
+                        stored,
+                        arrival,
+                        bytesMax);
         }
         return entry.build();
+    }
+
+    /** Gives most lines one of a few ids, and returns the lines that are stored. */
+    private List<String> addIds(StreamBatch.Builder batch, List<String> lines, long arrival) {
+        var encoded = ByteBuffer.allocate(lines.size() * EventId.BYTES);
+        var stored = new ArrayList<String>();
+        for (int i = 0; i < lines.size(); i++) {
+            String id = random.nextInt(5) == 0 ? null : "id" + random.nextInt(40);
+            if (id != null)
+                EventId.of(batch.getStream(), id, new byte[0], 0, 0)
+                        .write(encoded, i * EventId.BYTES);
+            if (id == null || ids.putIfAbsent(batch.getStream() + id, arrival / 1000) == null)
+                stored.add(lines.get(i));
+        }
+        batch.setIds(ByteString.copyFrom(encoded));
+        return stored;
     }
 
     private void append(List<ModelBlock> blocks, List<String> lines, long arrival, long bytesMax) {

@@ -139,7 +139,11 @@ final class TestStreams implements AutoCloseable {
     static ParsedEntry parse(MessageLite message) {
         EntryType type =
                 switch (message) {
-                    case AppendEvents _ -> EntryType.APPEND_EVENTS;
+                    case AppendEvents append ->
+                            append.getStreamsList().stream()
+                                            .allMatch(batch -> batch.getIds().isEmpty())
+                                    ? EntryType.APPEND_EVENTS
+                                    : EntryType.APPEND_EVENTS_WITH_IDS;
                     case RecordRemoteBlock _ -> EntryType.RECORD_REMOTE_BLOCK;
                     case SealBlocks _ -> EntryType.SEAL_BLOCKS;
                     default -> EntryType.EXPIRE_BLOCKS;

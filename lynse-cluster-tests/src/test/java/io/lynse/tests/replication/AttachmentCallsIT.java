@@ -176,7 +176,7 @@ class AttachmentCallsIT {
                             ProbeOutcome.Responded.class,
                             probe ->
                                     assertThat(probe.report().formatLevel())
-                                            .isEqualTo(FormatLevel.ATTACHMENTS));
+                                            .isEqualTo(FormatLevel.LATEST));
             node.updateTransport(
                     new ProbeOutcome.NoResponse(
                             "the gRPC port is blocked", ProbeOutcome.Contact.NONE),

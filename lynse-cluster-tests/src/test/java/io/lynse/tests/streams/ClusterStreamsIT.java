@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Log streams through a leading and a standby coordinator. Group {@code sg0} has nodes 0 and 1, and
@@ -125,6 +126,15 @@ class ClusterStreamsIT {
     @Order(5)
     void eventsKeysAndATailSurviveAFailover() throws Exception {
         NumberedEvents events = via(standby, "failover");
+        assertThat(
+                        NumberedEvents.statuses(
+                                via(leader, "ids")
+                                        .bulk(
+                                                "index",
+                                                NumberedEvents.numbers(0, 50),
+                                                true,
+                                                Map.of())))
+                .containsOnly(201);
         try (var tail = new NumberedTail(events)) {
             events.send(0, 200, "before").orFail("ingest");
             nodes.stop(0);
@@ -135,6 +145,12 @@ class ClusterStreamsIT {
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, 400));
             assertThat(tail.awaitNumbers(400)).isEqualTo(NumberedEvents.numbers(0, 400));
         }
+        NumberedEvents ids = via(standby, "ids");
+        assertThat(
+                        NumberedEvents.statuses(
+                                ids.bulk("index", NumberedEvents.numbers(0, 100), true, Map.of())))
+                .containsOnly(200, 201);
+        assertThat(ids.stored()).isEqualTo(NumberedEvents.numbers(0, 100));
     }
 
     @Test
@@ -179,5 +195,56 @@ class ClusterStreamsIT {
         JsonNode error = via(leader, "failover").query("stats count").json().path("error");
         assertThat(error.path("code").asString()).isEqualTo("SHARDS_UNAVAILABLE");
         assertThat(error.path("message").asString()).contains("sg0");
+    }
+
+    @Test
+    @Order(8)
+    void retriesWithoutAKeyWhileAGroupIsDownStoreEachEventOnce() throws IOException {
+        List<Long> numbers = NumberedEvents.numbers(0, 100);
+        Map<String, String> syslogNg = Map.of("User-Agent", "syslog-ng 3.38");
+        NumberedEvents items = via(leader, "items");
+        List<Long> pending = numbers;
+        for (int attempt = 0; attempt < 5; attempt++) {
+            // A load balancer sends a retry to any coordinator.
+            Server coordinator = attempt == 1 ? standby : leader;
+            assertThat(via(coordinator, "lines").send(0, 100, null).status()).isEqualTo(503);
+            if (attempt < 2) {
+                assertThat(
+                                via(coordinator, "whole")
+                                        .bulk("index", numbers, false, syslogNg)
+                                        .status())
+                        .isEqualTo(503);
+                assertThat(
+                                NumberedEvents.statuses(
+                                        via(leader, "repeated")
+                                                .bulk("index", numbers, false, Map.of())))
+                        .containsOnly(201, 429);
+                ApiResponse response = items.bulk("index", pending, false, Map.of());
+                assertThat(response.status()).isEqualTo(attempt == 0 ? 200 : 503);
+                assertThat(response.json().path("errors").asBoolean()).isTrue();
+                pending = failed(pending, response);
+                assertThat(pending).isNotEmpty().hasSizeLessThan(100);
+            }
+        }
+
+        nodes.start(1);
+        await().atMost(Server.TIMEOUT)
+                .until(() -> via(leader, "lines").send(0, 100, null).status() == 200);
+        via(leader, "whole").bulk("index", numbers, false, syslogNg).orFail("bulk");
+        assertThat(failed(numbers, via(leader, "repeated").bulk("index", numbers, false, Map.of())))
+                .isEmpty();
+        assertThat(failed(pending, items.bulk("index", pending, false, Map.of()))).isEmpty();
+
+        for (String stream : List.of("lines", "whole", "repeated", "items"))
+            assertThat(via(leader, stream).stored()).as(stream).isEqualTo(numbers);
+    }
+
+    private static List<Long> failed(List<Long> sent, ApiResponse bulk) {
+        List<Integer> statuses = NumberedEvents.statuses(bulk);
+        assertThat(statuses).hasSameSizeAs(sent);
+        return IntStream.range(0, sent.size())
+                .filter(i -> statuses.get(i) != 201)
+                .mapToObj(sent::get)
+                .toList();
     }
 }

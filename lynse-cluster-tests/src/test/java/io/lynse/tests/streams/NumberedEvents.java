@@ -43,6 +43,36 @@ public record NumberedEvents(Api api, String stream) {
                 String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
     }
 
+    /**
+     * Sends one bulk action for each number.
+     *
+     * @param withIds whether the number is also the {@code _id}
+     */
+    public ApiResponse bulk(
+            String action, List<Long> numbers, boolean withIds, Map<String, String> headers)
+            throws IOException {
+        var body = new StringBuilder();
+        for (long n : numbers) {
+            body.append(
+                    "{\"%s\":{%s}}\n".formatted(action, withIds ? "\"_id\":\"" + n + "\"" : ""));
+            body.append("{\"n\":\"%d\",\"host\":\"web-%d\"}\n".formatted(n, n % HOSTS));
+        }
+        return api.send(
+                "POST",
+                "/" + stream + "/_bulk",
+                headers,
+                body.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the status of each item of a bulk response. */
+    public static List<Integer> statuses(ApiResponse bulk) {
+        return bulk.json()
+                .path("items")
+                .valueStream()
+                .map(item -> item.findPath("status").asInt())
+                .toList();
+    }
+
     public ApiResponse query(String commands) throws IOException {
         return api.post(
                 "/api/v1/query", Map.of("q", "from " + stream + " | " + commands, "limit", 50_000));

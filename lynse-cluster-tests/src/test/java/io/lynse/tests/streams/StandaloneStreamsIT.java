@@ -15,20 +15,27 @@ import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.streams.StreamDataset;
+import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 class StandaloneStreamsIT {
     @TempDir Path directory;
@@ -42,12 +49,29 @@ class StandaloneStreamsIT {
             assertThat(events.count()).isEqualTo(severalParts);
             assertThat(node.metric("lynse_stream_events")).isEqualTo(severalParts);
             assertThat(node.metric("lynse_shard_query_requests_total")).isPositive();
+            assertThat(
+                            NumberedEvents.statuses(
+                                    events.bulk(
+                                            "create", List.of(60_000L, 60_000L), true, Map.of())))
+                    .containsExactly(201, 409);
         }
         try (Server node = Server.node(directory)) {
             var events = new NumberedEvents(node.api(), "app");
             events.send(0, severalParts, "key").orFail("retry");
             assertThat(events.send(0, 10, "key").status()).isEqualTo(422);
-            assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, severalParts));
+            assertThat(
+                            NumberedEvents.statuses(
+                                    events.bulk(
+                                            "index", List.of(60_000L, 60_001L), true, Map.of())))
+                    .containsExactly(200, 201);
+            assertThat(
+                            statuses(
+                                    node,
+                                    "{\"index\":{\"_index\":\"app\",\"_id\":\"60000\"}}\n"
+                                        + "{\"n\":1}\n"))
+                    .as("another document with a stored id")
+                    .containsExactly(409);
+            assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, severalParts + 2));
             JsonNode status = StreamCoordinators.status(node.api());
             assertThat(status.path("status").asString()).isEqualTo("healthy");
             assertThat(status.path("index_count").asInt()).isEqualTo(1);
@@ -61,6 +85,60 @@ class StandaloneStreamsIT {
                         Map.of("lynse.logs.retention", "1s"))) {
             await().atMost(Server.TIMEOUT)
                     .until(() -> new NumberedEvents(node.api(), "app").count() == 0);
+            assertThat(
+                            NumberedEvents.statuses(
+                                    new NumberedEvents(node.api(), "app")
+                                            .bulk("create", List.of(60_000L), true, Map.of())))
+                    .as("an id expires with its event")
+                    .containsExactly(201);
+        }
+    }
+
+    private static List<Integer> statuses(Server node, String bulk) throws IOException {
+        return NumberedEvents.statuses(
+                node.api().send("POST", "/_bulk", Map.of(), bulk.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Stopping the node writes a segment for each stream. */
+    @Test
+    @Tag("long")
+    void aStreamOverTheLimitCostsNoOtherEvent() throws IOException {
+        IntFunction<String> item =
+                n -> "{\"index\":{\"_index\":\"s" + n + "\"}}\n{\"n\":" + n + "}\n";
+        try (Server node = Server.node(directory)) {
+            assertThat(
+                            statuses(
+                                    node,
+                                    IntStream.range(0, 999)
+                                            .mapToObj(item)
+                                            .collect(Collectors.joining())))
+                    .containsOnly(201);
+
+            assertThat(
+                            statuses(
+                                    node,
+                                    IntStream.of(1, 999, 1000, 2, 1001, 1000, 3)
+                                            .mapToObj(item)
+                                            .collect(Collectors.joining())))
+                    .containsExactly(201, 201, 400, 201, 400, 400, 201);
+            JsonNode items =
+                    node.api()
+                            .postJson(
+                                    "/api/v1/ingest",
+                                    Api.JSON.writeValueAsString(
+                                            List.of(
+                                                    Map.of("event", "a", "index", "s3"),
+                                                    Map.of("event", "b", "index", "s1000"))))
+                            .orFail("ingest")
+                            .json();
+
+            assertThat(items.at("/data/accepted").asInt()).isEqualTo(1);
+            assertThat(items.at("/meta/first_failure").asString())
+                    .startsWith("event 2")
+                    .contains("s1000");
+            assertThat(new NumberedEvents(node.api(), "s1000").send(0, 1, null).status())
+                    .isEqualTo(400);
+            assertThat(new NumberedEvents(node.api(), "s*").count()).isEqualTo(999 + 4 + 1);
         }
     }
 

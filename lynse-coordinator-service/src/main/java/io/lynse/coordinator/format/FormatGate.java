@@ -72,6 +72,18 @@ public final class FormatGate {
     }
 
     /**
+     * Like {@link #requireForEntries}, for a feature that a request can do without. Never waits.
+     */
+    public boolean allowsEntries(int level, Set<ShardGroupId> targets) {
+        try {
+            requireForEntries(level, targets, Deadline.after(Duration.ZERO));
+            return true;
+        } catch (LynseException unsupported) {
+            return false;
+        }
+    }
+
+    /**
      * Fails quickly if no member of a group can serve the calls of a level. An outdated member
      * rejects such a call without harm, and the read then tries the next member.
      *
@@ -213,9 +225,11 @@ public final class FormatGate {
     }
 
     private static String features(int level) {
-        return level == FormatLevel.STREAMS
-                ? "log streams"
-                : "text search, attached vectors, blobs and paged reads";
+        return switch (level) {
+            case FormatLevel.STREAMS -> "log streams";
+            case FormatLevel.EVENT_IDS -> "ids of log events";
+            default -> "text search, attached vectors, blobs and paged reads";
+        };
     }
 
     private static LynseException unavailable(String reason) {

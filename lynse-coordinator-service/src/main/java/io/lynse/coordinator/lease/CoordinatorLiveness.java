@@ -151,7 +151,7 @@ final class CoordinatorLiveness {
         // until the level is recorded.
         if (isLeader
                 && registration(self)
-                        .filter(me -> me.formatLevel() >= FormatLevel.ATTACHMENTS)
+                        .filter(me -> me.formatLevel() >= FormatLevel.LATEST)
                         .isPresent()) {
             return false;
         }

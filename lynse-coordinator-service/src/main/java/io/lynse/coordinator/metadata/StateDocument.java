@@ -184,11 +184,15 @@ public final class StateDocument {
         return node == null ? null : node.value();
     }
 
+    private static boolean isRecordable(int level) {
+        return level >= FormatLevel.ATTACHMENTS && level <= FormatLevel.LATEST;
+    }
+
     /** Returns whether a newer release wrote the document. */
     static boolean isNewer(JsonNode document) {
         return document.path("format").asString("").equals(FORMAT)
                 && (document.path("version").asInt(0) > VERSION_WITH_LEVEL
-                        || document.path("format_level").asInt(0) > FormatLevel.ATTACHMENTS);
+                        || document.path("format_level").asInt(0) > FormatLevel.LATEST);
     }
 
     /**
@@ -206,7 +210,7 @@ public final class StateDocument {
         int version = document.get("version").required("expected " + VERSION).integer(0);
         if (version != VERSION
                 && !(version == VERSION_WITH_LEVEL
-                        && document.get("format_level").integer(0) == FormatLevel.ATTACHMENTS)) {
+                        && isRecordable(document.get("format_level").integer(0)))) {
             throw new IllegalArgumentException(
                     "version: expected "
                             + VERSION

@@ -125,6 +125,28 @@ public final class GroupCalls implements AutoCloseable {
                 group, Needs.ACTIVE_MEMBERS, attemptTimeout, deadline, _ -> false, attempt);
     }
 
+    /** Returns whether the group is known or suspected to be down. Does not block. */
+    public boolean mayBeDown(ShardGroupId group) {
+        return caller.mayBeDown(group);
+    }
+
+    /**
+     * Waits until the group's primary responds, and has enough members for a write. Writes nothing.
+     *
+     * @return the group
+     * @throws LynseException as for {@link #write}
+     */
+    public ShardGroupId awaitWritable(
+            ShardGroupId group, Duration attemptTimeout, Deadline deadline) {
+        write(
+                group,
+                attemptTimeout,
+                deadline,
+                (node, fence, attempt) ->
+                        new EntryOutcome.Done<>(node.listCollections(fence, attempt)));
+        return group;
+    }
+
     /**
      * Like {@link #write}, for the reconciler. A missing collection or database is not waited for,
      * because only the reconciler would create it.

@@ -92,11 +92,21 @@ final class NodeCaller implements AutoCloseable {
 
     /** Returns why the group cannot commit a write now; see {@link WriteAdmission}. */
     Optional<LynseError> writeRejection(ClusterImage image, ShardGroupId group) {
-        // A killed process closes its connections before the next probe detects the failure.
-        return WriteAdmission.rejection(
-                image,
-                group,
-                uri -> failureReports.isUnresponsive(uri) || !shards.at(uri).isConnected());
+        return WriteAdmission.rejection(image, group, this::isUnreachable);
+    }
+
+    /** Returns whether the probes or the connections show that the group may not accept a write. */
+    boolean mayBeDown(ShardGroupId group) {
+        ClusterImage image = image();
+        String primary = image.group(group).primary().uri();
+        return !failureReports.unavailableReason(group).isEmpty()
+                || isUnreachable(primary)
+                || writeRejection(image, group).isPresent();
+    }
+
+    /** A killed process closes its connections before the next probe detects the failure. */
+    private boolean isUnreachable(String uri) {
+        return failureReports.isUnresponsive(uri) || !shards.at(uri).isConnected();
     }
 
     /** Reports a failed attempt to the health monitor. */

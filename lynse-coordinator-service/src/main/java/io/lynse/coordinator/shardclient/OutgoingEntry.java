@@ -14,8 +14,6 @@ import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
-import io.lynse.query.event.IngestEntries;
-import io.lynse.query.event.IngestPart;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
@@ -187,8 +185,8 @@ public final class OutgoingEntry {
     }
 
     /** Creates the entry that stores one part of an ingest request. */
-    public static OutgoingEntry appendEvents(IngestEntries request, IngestPart part) {
-        return new OutgoingEntry(EntryType.APPEND_EVENTS, request.append(part));
+    public static OutgoingEntry appendEvents(EntryType type, BulkMessage message) {
+        return new OutgoingEntry(type, message);
     }
 
     /** Creates an entry that drops the blocks whose newest event arrived before the given time. */

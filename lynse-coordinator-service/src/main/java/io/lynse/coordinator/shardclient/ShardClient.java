@@ -21,6 +21,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
+import io.lynse.model.SkippedEvents;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
@@ -63,6 +64,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +163,19 @@ public final class ShardClient {
                         reply.hasChanged()
                                 ? reply.getChanged().getCount()
                                 : reply.getCompacted().getRemoved());
+    }
+
+    /** Appends log events, like {@link #append}. */
+    public EntryOutcome<SkippedEvents> appendEvents(
+            GroupFence fence, OutgoingEntry entry, Deadline deadline) {
+        return write(
+                fence,
+                entry,
+                deadline,
+                reply ->
+                        new SkippedEvents(
+                                BitSet.valueOf(reply.getSkipped().getRepeated().toByteArray()),
+                                BitSet.valueOf(reply.getSkipped().getConflicting().toByteArray())));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.http.backend.LogBackend;
 import io.lynse.http.shards.RetentionLoop;
 import io.lynse.memory.RequestMemory;
@@ -18,18 +19,21 @@ import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
+import io.lynse.model.SkippedEvents;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.query.api.QueryShard;
+import io.lynse.query.event.Ingest;
 import io.lynse.query.event.IngestEntries;
 import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestReport;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -40,6 +44,20 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     /** A part is about 1 MiB, so a primary that needs longer is stalled. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
+    /**
+     * Covers a failover, and ends before the usual 10 s timeout of a shipper, which would retry.
+     */
+    private static final Duration GROUP_WAIT = Duration.ofSeconds(7);
+
+    /**
+     * After a group has missed that wait, the requests of the next {@link #OUTAGE} only test it
+     * briefly.
+     */
+    private static final Duration GROUP_TEST = Duration.ofMillis(500);
+
+    private static final Duration OUTAGE = Duration.ofSeconds(30);
+
+    private final Map<ShardGroupId, Deadline> outages = new ConcurrentHashMap<>();
     private final MetadataAuthority authority;
     private final GroupCalls groups;
     private final ClusterHealth health;
@@ -107,8 +125,7 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     }
 
     @Override
-    public void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
-        if (ingest.parts().isEmpty()) return;
+    public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         List<ShardGroupId> ids = groupIds();
         Map<ShardGroupId, List<IngestPart>> partsByGroup =
                 ingest.parts().stream()
@@ -118,31 +135,59 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
                                         LinkedHashMap::new,
                                         Collectors.toList()));
         gate.requireForEntries(FormatLevel.STREAMS, partsByGroup.keySet(), deadline);
+        boolean sendsIds =
+                ingest.parts().stream().anyMatch(IngestPart::hasIds)
+                        && gate.allowsEntries(FormatLevel.EVENT_IDS, partsByGroup.keySet());
         var entries =
                 new IngestEntries(
-                        ingest.parts(),
-                        ingest.arrivalMillis(),
-                        ingest.key(),
+                        ingest,
                         // With another group count, a write id stands for other events.
                         RequestDigest.ofPart(ingest.digest(), new int[] {ids.size()}),
-                        blockBytesMax);
+                        blockBytesMax,
+                        sendsIds);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
-        var failures = new ArrayList<LynseError>();
-        for (GroupCalls.Result<Integer> result :
+        // Without a key, a retry through another node would repeat the parts of the working groups.
+        if (!ingest.hasClientKey() && !ingest.partial() && partsByGroup.size() > 1) {
+            groups.allOrThrow(
+                    partsByGroup.keySet().stream().filter(groups::mayBeDown).toList(),
+                    group -> awaitWritable(group, deadline));
+        }
+        var targets = List.copyOf(partsByGroup.entrySet());
+        List<GroupCalls.Result<Boolean>> results =
                 groups.inParallel(
-                        List.copyOf(partsByGroup.entrySet()),
+                        targets,
                         each ->
                                 memory.whileRetained(
-                                        () ->
-                                                appendInOrder(
-                                                        each.getKey(),
-                                                        each.getValue(),
-                                                        entries,
-                                                        deadline)))) {
-            if (result instanceof GroupCalls.Result.Failed<Integer>(LynseError error))
-                failures.add(error);
+                                        () -> {
+                                            if (ingest.partial() && groups.mayBeDown(each.getKey()))
+                                                awaitWritable(each.getKey(), deadline);
+                                            entries.appendInOrder(
+                                                    each.getValue(),
+                                                    (type, entry) ->
+                                                            append(
+                                                                    each.getKey(),
+                                                                    OutgoingEntry.appendEvents(
+                                                                            type, entry),
+                                                                    deadline));
+                                            return true;
+                                        }));
+        for (int i = 0; i < targets.size(); i++) {
+            if (results.get(i) instanceof GroupCalls.Result.Failed<Boolean>(LynseError error))
+                entries.report().failRemaining(targets.get(i).getValue(), error);
         }
-        if (!failures.isEmpty()) throw entries.failure(failures);
+        return entries.report();
+    }
+
+    private ShardGroupId awaitWritable(ShardGroupId group, Deadline deadline) {
+        Deadline outage = outages.get(group);
+        Duration wait = outage == null || outage.passed() ? GROUP_WAIT : GROUP_TEST;
+        try {
+            return WritePreparation.step(
+                    () -> groups.awaitWritable(group, ATTEMPT_TIMEOUT, deadline.atMost(wait)));
+        } catch (LynseException down) {
+            outages.put(group, Deadline.after(OUTAGE));
+            throw down;
+        }
     }
 
     /**
@@ -160,15 +205,16 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
         WritePreparation.step(() -> write(home, entry, deadline));
     }
 
-    /** Stops at the first failure, and otherwise returns the number of parts. */
-    private int appendInOrder(
-            ShardGroupId group, List<IngestPart> parts, IngestEntries entries, Deadline deadline) {
-        for (IngestPart part : parts) {
-            write(group, OutgoingEntry.appendEvents(entries, part), deadline);
-            entries.markStored(part);
-            hasStoredEvents = true;
-        }
-        return parts.size();
+    private SkippedEvents append(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {
+        SkippedEvents skipped =
+                groups.write(
+                        group,
+                        ATTEMPT_TIMEOUT,
+                        deadline,
+                        (node, fence, attempt) -> node.appendEvents(fence, entry, attempt));
+        hasStoredEvents = true;
+        outages.remove(group);
+        return skipped;
     }
 
     private long write(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {

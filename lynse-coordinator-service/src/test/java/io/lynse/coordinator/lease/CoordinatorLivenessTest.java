@@ -139,7 +139,7 @@ class CoordinatorLivenessTest {
                                         process,
                                         "http://" + process.coordinator() + ":1",
                                         times,
-                                        FormatLevel.ATTACHMENTS)));
+                                        FormatLevel.LATEST)));
         liveness.observe(image, now);
     }
 

@@ -65,6 +65,7 @@ public final class EntryDecoder {
         return known == null
                 || known == EntryType.ENTRY_TYPE_UNSPECIFIED
                 || known == EntryType.APPEND_EVENTS
+                || known == EntryType.APPEND_EVENTS_WITH_IDS
                 || known == EntryType.EXPIRE_BLOCKS
                 || known == EntryType.RECORD_REMOTE_BLOCK
                 || known == EntryType.SEAL_BLOCKS
@@ -160,7 +161,11 @@ public final class EntryDecoder {
             case DEFINE_VECTOR_FIELD -> AttachmentEntries.defineVectorField(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
             case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);
-            case APPEND_EVENTS, EXPIRE_BLOCKS, RECORD_REMOTE_BLOCK, SEAL_BLOCKS ->
+            case APPEND_EVENTS,
+                    APPEND_EVENTS_WITH_IDS,
+                    EXPIRE_BLOCKS,
+                    RECORD_REMOTE_BLOCK,
+                    SEAL_BLOCKS ->
                     throw new IllegalArgumentException("not an entry of a vector collection");
             case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                     throw new IllegalArgumentException("entry type is not set");

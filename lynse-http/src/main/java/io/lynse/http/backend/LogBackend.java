@@ -3,11 +3,10 @@ package io.lynse.http.backend;
 import io.lynse.error.LynseError;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
 import io.lynse.query.api.QueryShard;
+import io.lynse.query.event.Ingest;
 import io.lynse.query.event.IngestPart;
-
-import org.jspecify.annotations.Nullable;
+import io.lynse.query.event.IngestReport;
 
 import java.util.List;
 
@@ -16,17 +15,6 @@ import java.util.List;
  * {@code LynseException}.
  */
 public interface LogBackend {
-    /**
-     * The parsed events of one request.
-     *
-     * @param arrivalMillis when the request arrived; retention is measured from this time
-     * @param digest identifies the request's content if it has a key, and is otherwise 0
-     */
-    record Ingest(
-            List<IngestPart> parts,
-            long arrivalMillis,
-            @Nullable IdempotencyKey key,
-            long digest) {}
 
     /**
      * Returns the shard groups in a stable order. {@link IngestPart#shard} is an index into this
@@ -48,10 +36,10 @@ public interface LogBackend {
     int replicationFactor();
 
     /**
-     * Stores all parts. When this returns, they are durable on every in-sync member and visible to
-     * queries. After a failure, some parts may be stored. A retry with the same key stores only the
-     * others. If some parts are or may be stored, the error is OutcomeUnknown, and its message says
-     * how many events are stored.
+     * Stores the parts. Those that the report lists as stored are durable on every in-sync member,
+     * and visible to queries. A retry with the same key stores only the others.
+     *
+     * @throws io.lynse.error.LynseException if the request failed before any part was sent
      */
-    void ingest(Ingest ingest, RequestMemory memory, Deadline deadline);
+    IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline);
 }

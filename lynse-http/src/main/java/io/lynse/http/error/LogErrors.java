@@ -169,8 +169,8 @@ public final class LogErrors {
                             504,
                             "OUTCOME_UNKNOWN",
                             message,
-                            "Some events may be stored. A retry with the same Idempotency-Key"
-                                    + " stores only the others.",
+                            "Some events may be stored. A retry with the same Idempotency-Key, or"
+                                + " an identical retry to the same node, stores only the others.",
                             Duration.ofSeconds(1));
             case LynseError.Internal _ -> new LogError(500, "INTERNAL_ERROR", message);
         };

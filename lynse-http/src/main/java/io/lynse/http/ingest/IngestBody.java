@@ -1,5 +1,8 @@
 package io.lynse.http.ingest;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
+import com.dynatrace.hash4j.hashing.Hashing;
+
 import jakarta.servlet.http.HttpServletRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -28,16 +31,19 @@ final class IngestBody extends InputStream {
 
     private final InputStream in;
     private final @Nullable MessageDigest digest;
+    private final HashStream64 fingerprint = Hashing.xxh3_64().hashStream();
     private long received;
 
     IngestBody(HttpServletRequest request, boolean digested) throws IOException {
         if (request.getContentLengthLong() > IngestLimits.BODY_BYTES_MAX)
             throw IngestLimits.bodyTooLarge();
         in = request.getInputStream();
-        digest = digested ? startDigest(request) : null;
+        String head = head(request);
+        digest = digested ? startDigest(head) : null;
+        fingerprint.putString(head).putString(request.getRemoteAddr());
     }
 
-    private static MessageDigest startDigest(HttpServletRequest request) {
+    private static String head(HttpServletRequest request) {
         var head = new StringBuilder(request.getRequestURI());
         head.append('\n').append(Objects.toString(request.getQueryString(), "")).append('\n');
         for (String name : DIGESTED_HEADERS)
@@ -46,9 +52,13 @@ final class IngestBody extends InputStream {
             String value = request.getHeader(name);
             if (value != null) head.append(name).append(": ").append(value).append('\n');
         }
+        return head.toString();
+    }
+
+    private static MessageDigest startDigest(String head) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(head.toString().getBytes(StandardCharsets.UTF_8));
+            digest.update(head.getBytes(StandardCharsets.UTF_8));
             return digest;
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("every JVM provides SHA-256", impossible);
@@ -58,6 +68,11 @@ final class IngestBody extends InputStream {
     /** Returns the digest after the body has been read, or 0 if none was requested. */
     long finishDigest() {
         return digest == null ? 0 : ByteBuffer.wrap(digest.digest()).getLong() | 1;
+    }
+
+    /** Returns a hash of the sender's address and the request, after the body has been read. */
+    long fingerprint() {
+        return fingerprint.getAsLong();
     }
 
     @Override
@@ -73,6 +88,7 @@ final class IngestBody extends InputStream {
         received += count;
         if (received > IngestLimits.BODY_BYTES_MAX) throw IngestLimits.bodyTooLarge();
         if (digest != null) digest.update(target, offset, count);
+        else fingerprint.putBytes(target, offset, count);
         return count;
     }
 }

@@ -4,13 +4,17 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.backend.LogBackend;
 import io.lynse.http.codec.BinaryRequest;
+import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
+import io.lynse.query.event.EventId;
 import io.lynse.query.event.FieldType;
+import io.lynse.query.event.Ingest;
 import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestReport;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.extract.EpochTimes;
 import io.lynse.query.extract.LineParser;
@@ -26,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * One ingest request. A route reads the body and adds its events, and then commits them. Nothing is
@@ -43,6 +48,7 @@ public final class IngestRequest {
     private final HttpServletResponse response;
     private final LogBackend backend;
     private final int partitionCount;
+    private final RetryKeys retryKeys;
     private final IngestMeters meters;
     private final Deadline deadline;
     private final RequestMemory memory;
@@ -55,8 +61,7 @@ public final class IngestRequest {
     private int accepted;
     private int failed;
     private int withoutTimestamp;
-    private int withoutHost;
-    private long rawBytes;
+    private int firstFailedEvent = Integer.MAX_VALUE;
     private @Nullable String firstFailure;
 
     IngestRequest(
@@ -64,6 +69,7 @@ public final class IngestRequest {
             HttpServletResponse response,
             LogBackend backend,
             int partitionCount,
+            RetryKeys retryKeys,
             IngestMeters meters,
             Deadline deadline)
             throws IOException {
@@ -71,6 +77,7 @@ public final class IngestRequest {
         this.response = response;
         this.backend = backend;
         this.partitionCount = partitionCount;
+        this.retryKeys = retryKeys;
         this.meters = meters;
         this.deadline = deadline;
         parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, IngestOptions.zone(http));
@@ -125,20 +132,40 @@ public final class IngestRequest {
      *
      * @param timeNanos the event's time, or {@link EpochTimes#NONE} for the receive time
      */
-    @SuppressWarnings("ThreadPriorityCheck")
     public void add(long timeNanos, EventOrigin origin) {
-        if (timeNanos == EpochTimes.NONE) withoutTimestamp++;
+        addToBatch(timeNanos, origin, null);
+    }
+
+    /** The place of an event, under which the result of {@link #commitEach} lists its outcome. */
+    public record EventPlace(IngestPart.BatchId batch, int position) {}
+
+    /**
+     * Like {@link #add(long, EventOrigin)}. The event is not stored if a recent one had the same
+     * id.
+     */
+    public EventPlace add(long timeNanos, EventOrigin origin, @Nullable EventId id) {
+        PendingBatch batch = addToBatch(timeNanos, origin, id);
+        return new EventPlace(batch.id, batch.events - 1);
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck")
+    private PendingBatch addToBatch(long timeNanos, EventOrigin origin, @Nullable EventId id) {
         event.setTime(timeNanos == EpochTimes.NONE ? arrivalMillis * NANOS_PER_MILLI : timeNanos);
         setBuiltIn(LogEvent.HOST, origin.host(), null);
         setBuiltIn(LogEvent.SOURCE, origin.source(), DEFAULT_SOURCE);
         setBuiltIn(LogEvent.SOURCE_TYPE, origin.sourceType(), DEFAULT_SOURCE_TYPE);
-        if (event.find(LogEvent.HOST) == null) withoutHost++;
+
         int shard = HostPartition.of(event, partitionCount) % shards.size();
-        shards.get(shard).add(origin.stream(), event);
+        PendingBatch batch =
+                shards.get(shard).add(origin.stream(), event, id, accepted + failed + 1);
+        batch.events++;
+        batch.rawBytes += event.rawLength();
+        if (timeNanos == EpochTimes.NONE) batch.withoutTimestamp++;
+        if (event.find(LogEvent.HOST) == null) batch.withoutHost++;
         accepted++;
-        rawBytes += event.rawLength();
         // Virtual threads are not time-sliced, so a large body would delay all other requests.
         if (accepted % EVENTS_PER_YIELD == 0) Thread.yield();
+        return batch;
     }
 
     private void setBuiltIn(String name, @Nullable TextSlice given, @Nullable TextSlice fallback) {
@@ -149,8 +176,14 @@ public final class IngestRequest {
 
     /** Counts an event that is refused. */
     public void fail(String reason) {
-        if (firstFailure == null) firstFailure = "event " + (accepted + 1) + ": " + reason;
-        failed++;
+        fail(accepted + failed + 1, 1, reason);
+    }
+
+    private void fail(int firstEvent, int events, String reason) {
+        failed += events;
+        if (firstEvent >= firstFailedEvent) return;
+        firstFailedEvent = firstEvent;
+        firstFailure = "event " + firstEvent + ": " + reason;
     }
 
     public int accepted() {
@@ -161,7 +194,7 @@ public final class IngestRequest {
         return failed;
     }
 
-    /** Returns the number of accepted events that got the arrival time. */
+    /** Returns the number of accepted events that got the arrival time, after the commit. */
     public int withoutTimestamp() {
         return withoutTimestamp;
     }
@@ -171,19 +204,79 @@ public final class IngestRequest {
         return firstFailure;
     }
 
-    /** Stores the events. When this returns, they are durable and visible to queries. */
+    /**
+     * Stores the events. When this returns, they are durable and visible to queries, except those
+     * that a group has refused, which then count as failed.
+     *
+     * @throws LynseException if a group has failed, or has refused every event
+     */
     public void commit() {
+        boolean hadEvents = accepted > 0;
+        LynseError failure = commitEach(false).failure();
+        if (failure != null) throw new LynseException(failure);
+        if (hadEvents && accepted == 0) throw LogErrors.validation(String.valueOf(firstFailure));
+    }
+
+    /**
+     * Stores the events, for a protocol that reports an outcome for each.
+     *
+     * @param partial whether to store events even if another group of the request is known to be
+     *     down
+     * @throws LynseException if the request failed before anything was sent
+     */
+    public IngestReport commitEach(boolean partial) {
         var parts = new ArrayList<IngestPart>();
         for (PartBuilder shard : shards) parts.addAll(shard.finish());
-        if (!parts.isEmpty()) {
-            var ingest = new LogBackend.Ingest(parts, arrivalMillis, key, body.finishDigest());
-            backend.ingest(ingest, memory, deadline);
-        }
+        IngestReport report =
+                key != null
+                        ? store(new Ingest(parts, arrivalMillis, key, body.finishDigest(), false))
+                        : storeWithoutKey(parts, partial);
+        for (PartBuilder shard : shards)
+            shard.batches().forEach(batch -> count(batch, report.outcome(batch.id)));
+        if (report.failure() == null) meters.failed().increment(failed);
         response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp);
-        meters.accepted().increment(accepted);
-        meters.failed().increment(failed);
-        meters.bytes().increment((double) rawBytes);
-        meters.withoutTimestamp().increment(withoutTimestamp);
-        meters.withoutHost().increment(withoutHost);
+        return report;
+    }
+
+    private IngestReport storeWithoutKey(List<IngestPart> parts, boolean partial) {
+        // With another number of groups, a write id would stand for other events.
+        long fingerprint = body.fingerprint() + shards.size();
+        IdempotencyKey earlier = retryKeys.take(fingerprint, System.nanoTime());
+        IdempotencyKey generated =
+                earlier != null ? earlier : new IdempotencyKey(UUID.randomUUID().toString());
+        boolean storedInPart = earlier != null;
+        try {
+            IngestReport report = store(new Ingest(parts, arrivalMillis, generated, 0, partial));
+            LynseError failure = report.failure();
+            storedInPart =
+                    failure != null
+                            && (storedInPart || failure instanceof LynseError.OutcomeUnknown);
+            return report;
+        } finally {
+            if (storedInPart) retryKeys.put(fingerprint, generated, System.nanoTime());
+        }
+    }
+
+    private IngestReport store(Ingest ingest) {
+        return ingest.parts().isEmpty()
+                ? new IngestReport(ingest)
+                : backend.ingest(ingest, memory, deadline);
+    }
+
+    private void count(PendingBatch batch, IngestReport.Outcome outcome) {
+        switch (outcome) {
+            case IngestReport.Stored _ -> {
+                withoutTimestamp += batch.withoutTimestamp;
+                meters.accepted().increment(batch.events);
+                meters.bytes().increment((double) batch.rawBytes);
+                meters.withoutTimestamp().increment(batch.withoutTimestamp);
+                meters.withoutHost().increment(batch.withoutHost);
+            }
+            case IngestReport.Refused(String reason) -> {
+                accepted -= batch.events;
+                fail(batch.firstEvent, batch.events, reason);
+            }
+            case IngestReport.Failed _ -> accepted -= batch.events;
+        }
     }
 }

@@ -21,6 +21,7 @@ public final class IngestService {
     private final Supplier<LogBackend> backend;
     private final int partitionCount;
     private final Duration requestTimeout;
+    private final RetryKeys retryKeys = new RetryKeys();
     private final Map<IngestProtocol, IngestMeters> meters = new EnumMap<>(IngestProtocol.class);
 
     IngestService(
@@ -44,6 +45,7 @@ public final class IngestService {
                 Objects.requireNonNull(exchange.getResponse()),
                 backend.get(),
                 partitionCount,
+                retryKeys,
                 Objects.requireNonNull(meters.get(protocol)),
                 Deadline.after(requestTimeout));
     }

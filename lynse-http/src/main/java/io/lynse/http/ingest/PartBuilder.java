@@ -2,8 +2,11 @@ package io.lynse.http.ingest;
 
 import io.lynse.memory.RequestMemory;
 import io.lynse.query.event.EventBatchWriter;
+import io.lynse.query.event.EventId;
 import io.lynse.query.event.IngestPart;
 import io.lynse.query.event.LogEvent;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,12 +27,25 @@ final class PartBuilder {
 
     private static final int HEAP_PER_STREAM = 1024;
     private static final int HEAP_PER_NAME = 128;
+    private static final int HEAP_PER_ID = 40;
     private static final int CHARGE_STEP_BYTES = 16 << 10;
+
+    /** The ids end with the last event that has one. */
+    private record OpenBatch(PendingBatch batch, EventBatchWriter writer, List<EventId> ids) {
+        long encodedBytes() {
+            return writer.encodedBytes() + (long) idBytes();
+        }
+
+        int idBytes() {
+            return ids.isEmpty() ? 0 : writer.count() * EventId.BYTES;
+        }
+    }
 
     private final int shard;
     private final RequestMemory memory;
     private final List<IngestPart> parts = new ArrayList<>();
-    private final Map<String, EventBatchWriter> writers = new LinkedHashMap<>();
+    private final List<PendingBatch> batches = new ArrayList<>();
+    private final Map<String, OpenBatch> open = new LinkedHashMap<>();
     private int encodedBytes;
     private long heapBytes;
     private long chargedBytes;
@@ -39,12 +55,27 @@ final class PartBuilder {
         this.memory = memory;
     }
 
-    void add(String stream, LogEvent event) {
-        EventBatchWriter writer = writers.get(stream);
-        if (writer == null) {
-            writer = new EventBatchWriter();
-            writers.put(stream, writer);
+    /**
+     * Adds an event, and returns its batch.
+     *
+     * @param position the position of the event in the request, from 1
+     */
+    PendingBatch add(String stream, LogEvent event, @Nullable EventId id, int position) {
+        OpenBatch target = open.get(stream);
+        if (target == null) {
+            var batch =
+                    new PendingBatch(
+                            new IngestPart.BatchId(shard, parts.size(), open.size()), position);
+            target = new OpenBatch(batch, new EventBatchWriter(), new ArrayList<>());
+            batches.add(batch);
+            open.put(stream, target);
             heapBytes += HEAP_PER_STREAM;
+        }
+        EventBatchWriter writer = target.writer;
+        if (id != null) {
+            while (target.ids.size() < writer.count()) target.ids.add(EventId.NONE);
+            target.ids.add(id);
+            heapBytes += HEAP_PER_ID;
         }
         int sizeBefore = writer.size();
         int namesBefore = writer.nameCount();
@@ -60,29 +91,39 @@ final class PartBuilder {
             chargedBytes += more;
         }
         if (encodedBytes > PART_BYTES) endPart();
+        return target.batch;
+    }
+
+    List<PendingBatch> batches() {
+        return batches;
     }
 
     List<IngestPart> finish() {
-        if (!writers.isEmpty()) endPart();
+        if (!open.isEmpty()) endPart();
         return parts;
     }
 
     private void endPart() {
         ByteBuffer block =
-                memory.allocate(
-                        writers.values().stream().mapToLong(EventBatchWriter::encodedBytes).sum());
+                memory.allocate(open.values().stream().mapToLong(OpenBatch::encodedBytes).sum());
         var streams = new ArrayList<IngestPart.StreamEvents>();
-        writers.forEach(
-                (stream, writer) -> {
+        open.forEach(
+                (stream, each) -> {
                     int start = block.position();
-                    writer.writeTo(block);
-                    ByteBuffer slice = block.slice(start, block.position() - start);
-                    streams.add(new IngestPart.StreamEvents(stream, writer.count(), slice));
+                    each.writer.writeTo(block);
+                    ByteBuffer events = block.slice(start, block.position() - start);
+                    ByteBuffer ids = block.slice(block.position(), each.idBytes());
+                    block.position(block.position() + each.idBytes());
+                    for (int i = 0; i < each.idBytes() / EventId.BYTES; i++)
+                        (i < each.ids.size() ? each.ids.get(i) : EventId.NONE)
+                                .write(ids, i * EventId.BYTES);
+                    streams.add(
+                            new IngestPart.StreamEvents(stream, each.writer.count(), events, ids));
                 });
         parts.add(new IngestPart(shard, parts.size(), streams));
         // The description of each stream stays on the heap until the request ends.
         memory.uncountHeap(chargedBytes - (long) HEAP_PER_STREAM * streams.size());
-        writers.clear();
+        open.clear();
         encodedBytes = 0;
         heapBytes = 0;
         chargedBytes = 0;

@@ -9,7 +9,9 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.Ingest;
 import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestReport;
 import io.lynse.query.event.LogEvent;
 
 import org.jspecify.annotations.Nullable;
@@ -83,7 +85,7 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     }
 
     @Override
-    public void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
+    public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         LynseError error = failure;
         if (error != null) throw new LynseException(error);
         digests.add(ingest.digest());
@@ -92,6 +94,7 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
             parts.add(part.shard() + "/" + part.number() + ":" + count);
             part.streams().forEach(stream -> events.addAll(decode(stream)));
         }
+        return IngestReport.allStored(ingest);
     }
 
     private static List<Map<String, Object>> decode(IngestPart.StreamEvents stream) {

@@ -5,7 +5,9 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.Ingest;
 import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestReport;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.source.BatchChunk;
@@ -41,7 +43,8 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
     }
 
     @Override
-    public synchronized void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
+    public synchronized IngestReport ingest(
+            Ingest ingest, RequestMemory memory, Deadline deadline) {
         for (IngestPart part : ingest.parts()) {
             for (IngestPart.StreamEvents events : part.streams()) {
                 var bytes = new byte[events.batch().remaining()];
@@ -52,6 +55,7 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
             }
         }
         notifyAll();
+        return IngestReport.allStored(ingest);
     }
 
     @Override

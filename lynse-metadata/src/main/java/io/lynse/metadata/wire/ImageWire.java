@@ -111,7 +111,7 @@ public final class ImageWire {
     }
 
     public static ClusterImage image(MetadataImage message) {
-        if (message.getFormatLevel() > FormatLevel.ATTACHMENTS) {
+        if (message.getFormatLevel() > FormatLevel.LATEST) {
             throw new IllegalArgumentException(
                     "the metadata has format level "
                             + message.getFormatLevel()

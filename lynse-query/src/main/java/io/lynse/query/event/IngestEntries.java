@@ -5,54 +5,59 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.IdempotencyKey;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
+import io.lynse.model.SkippedEvents;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.AppendEvents;
+import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.StreamBatch;
-
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Builds the log entries of one ingest request, and counts the events that are stored. Thread-safe.
+ * Builds the log entries of one ingest request, and records their outcomes. Thread-safe.
  *
- * <p>With an idempotency key, a write id depends only on the key, the shard and the part number, so
- * a retry through any node produces the same ids.
+ * <p>A write id depends only on the key, the shard and the part number, so a retry through any node
+ * produces the same ids.
  */
 public final class IngestEntries {
-    private final long arrivalMillis;
+    /** The field that a group names when it rejects an entry for its limit on streams. */
+    public static final String STREAM_LIMIT_FIELD = "index";
+
+    /** The log of one shard group. */
+    public interface GroupLog {
+        /**
+         * Appends an entry, and returns when it is applied.
+         *
+         * @throws LynseException if the entry was rejected or not acknowledged
+         */
+        SkippedEvents append(EntryType type, BulkMessage entry);
+    }
+
+    private final Ingest ingest;
     private final long blockBytesMax;
-    private final @Nullable IdempotencyKey key;
+    private final boolean sendsIds;
     private final long digest;
-    private final long totalEvents;
-    private final AtomicLong storedEvents = new AtomicLong();
+    private final IngestReport report;
 
     /**
      * Prepares a request.
      *
-     * @param requestDigest identifies the content of a request that has a key
+     * @param requestDigest identifies the content of a request that has a key of the client
      * @param blockBytesMax the raw bytes at which a stream's block is sealed
+     * @param sendsIds whether the groups support ids; if not, the events are stored without them
      */
-    public IngestEntries(
-            List<IngestPart> parts,
-            long arrivalMillis,
-            @Nullable IdempotencyKey key,
-            long requestDigest,
-            long blockBytesMax) {
-        this.arrivalMillis = arrivalMillis;
+    public IngestEntries(Ingest ingest, long requestDigest, long blockBytesMax, boolean sendsIds) {
+        this.ingest = ingest;
         this.blockBytesMax = blockBytesMax;
-        this.key = key;
-        this.digest = key == null ? 0 : digest(requestDigest, parts);
-        this.totalEvents = parts.stream().mapToLong(IngestEntries::events).sum();
+        this.sendsIds = sendsIds;
+        digest = ingest.hasClientKey() ? digest(requestDigest, ingest.parts()) : 0;
+        report = new IngestReport(ingest);
     }
 
     /**
@@ -66,98 +71,88 @@ public final class IngestEntries {
                         .sorted(
                                 Comparator.comparingInt(IngestPart::shard)
                                         .thenComparingInt(IngestPart::number))
-                        .flatMapToInt(part -> IntStream.of(part.shard(), events(part)))
+                        .flatMapToInt(part -> IntStream.of(part.shard(), part.events()))
                         .toArray();
         return RequestDigest.ofPart(requestDigest, split);
     }
 
-    private static int events(IngestPart part) {
-        return part.streams().stream().mapToInt(IngestPart.StreamEvents::count).sum();
+    /**
+     * Returns the id under which a coordinator claims the key, or empty if the client sent none.
+     */
+    public Optional<RequestId> claim() {
+        return ingest.hasClientKey()
+                ? Optional.of(new RequestId(ingest.key().streamWriteId("claim"), digest))
+                : Optional.empty();
     }
 
-    /** Returns the id under which a coordinator claims the key, or empty if there is no key. */
-    public Optional<RequestId> claim() {
-        return Optional.ofNullable(key)
-                .map(given -> new RequestId(given.streamWriteId("claim"), digest));
+    public IngestReport report() {
+        return report;
     }
 
     /**
-     * Returns the {@code AppendEvents} message of a part. Without a key, each call draws a random
-     * write id, so all attempts must send the same message.
+     * Appends the parts of one group in order.
+     *
+     * @throws LynseException the first failure, which the caller must add to the report
      */
-    public BulkMessage append(IngestPart part) {
+    public void appendInOrder(List<IngestPart> parts, GroupLog log) {
+        for (IngestPart part : parts) append(part, 0, part.streams().size(), log);
+    }
+
+    /**
+     * Appends a range of a part's streams. A group rejects a whole entry that would exceed its
+     * limit on streams, so the range is then halved until only the excess streams are rejected.
+     */
+    private void append(IngestPart part, int from, int to, GroupLog log) {
+        boolean withIds = sendsIds && part.hasIds();
+        SkippedEvents skipped;
+        try {
+            skipped =
+                    log.append(
+                            withIds ? EntryType.APPEND_EVENTS_WITH_IDS : EntryType.APPEND_EVENTS,
+                            entry(part, from, to, withIds));
+        } catch (LynseException failed) {
+            if (!(failed.error() instanceof LynseError.InvalidArgument(String field, String reason)
+                    && field.equals(STREAM_LIMIT_FIELD))) throw failed;
+            if (to - from == 1) {
+                report.record(part, from, new IngestReport.Refused(reason));
+            } else {
+                int middle = (from + to) / 2;
+                append(part, from, middle, log);
+                append(part, middle, to, log);
+            }
+            return;
+        }
+        int start = 0;
+        for (int i = from; i < to; i++) {
+            int end = start + part.streams().get(i).count();
+            report.record(part, i, new IngestReport.Stored(skipped.range(start, end)));
+            start = end;
+        }
+    }
+
+    private BulkMessage entry(IngestPart part, int from, int to, boolean withIds) {
+        String name = "part " + part.number() + " of shard " + part.shard();
+        if (to - from < part.streams().size()) name += ", streams " + from + " to " + to;
         var entry =
                 AppendEvents.newBuilder()
-                        .setWriteId(ByteString.copyFrom(writeId(part)))
+                        .setWriteId(ByteString.copyFrom(ingest.key().streamWriteId(name)))
                         .setRequestDigest(digest)
-                        .setArrivalMillis(arrivalMillis)
+                        .setArrivalMillis(ingest.arrivalMillis())
                         .setBlockBytesMax(blockBytesMax);
-        for (IngestPart.StreamEvents events : part.streams()) {
-            // Protobuf may read a wrapped buffer by its address, which is unsafe for request
-            // memory.
-            ByteBuffer batch = events.batch().duplicate();
+        for (IngestPart.StreamEvents events : part.streams().subList(from, to)) {
             entry.addStreams(
                     StreamBatch.newBuilder()
                             .setStream(events.stream())
-                            .setEvents(
-                                    batch.hasArray()
-                                            ? UnsafeByteOperations.unsafeWrap(batch)
-                                            : ByteString.copyFrom(batch)));
+                            .setEvents(bytes(events.batch()))
+                            .setIds(withIds ? bytes(events.ids()) : ByteString.EMPTY));
         }
         return new BulkMessage(entry.build());
     }
 
-    private byte[] writeId(IngestPart part) {
-        if (key != null)
-            return key.streamWriteId("part " + part.number() + " of shard " + part.shard());
-        UUID id = UUID.randomUUID();
-        return ByteBuffer.allocate(RequestId.WRITE_ID_BYTES)
-                .putLong(id.getMostSignificantBits())
-                .putLong(id.getLeastSignificantBits())
-                .array();
-    }
-
-    /** Records that a shard group has acknowledged the part. */
-    public void markStored(IngestPart part) {
-        storedEvents.addAndGet(events(part));
-    }
-
-    /**
-     * Returns the error of the whole request.
-     *
-     * @param causes the errors of the failed parts, at least one
-     * @return the first cause if nothing was stored; otherwise an error that says what was stored
-     */
-    public LynseException failure(List<LynseError> causes) {
-        long stored = storedEvents.get();
-        Optional<LynseError> inDoubt =
-                causes.stream().filter(LynseError.OutcomeUnknown.class::isInstance).findFirst();
-        LynseError cause = inDoubt.orElse(causes.getFirst());
-        if (stored == 0 && inDoubt.isEmpty()) return new LynseException(cause);
-        String progress =
-                "%d of %d events were stored%s"
-                        .formatted(
-                                stored,
-                                totalEvents,
-                                inDoubt.isPresent() ? ", and more may have been" : "");
-        return new LynseException(
-                switch (cause) {
-                    // A retry would fail again, so the error must remain a client error.
-                    case LynseError.InvalidArgument(String field, String reason) ->
-                            LynseError.invalid(field, progress + ": " + reason);
-                    case LynseError.Conflict _, LynseError.KeyReused _ ->
-                            new LynseError.Conflict(progress + ": " + cause.message());
-                    default ->
-                            new LynseError.OutcomeUnknown(
-                                    progress
-                                            + ": "
-                                            + cause.message()
-                                            + ". "
-                                            + (key == null
-                                                    ? "A retry stores these events again, because"
-                                                            + " the request has no Idempotency-Key."
-                                                    : "Retry with the same Idempotency-Key to store"
-                                                            + " the rest."));
-                });
+    /** Protobuf may read a wrapped buffer by its address, which is unsafe for request memory. */
+    private static ByteString bytes(ByteBuffer buffer) {
+        return buffer.hasArray()
+                ? UnsafeByteOperations.unsafeWrap(buffer.duplicate())
+                : ByteString.copyFrom(buffer.duplicate());
     }
 }

@@ -16,10 +16,22 @@ public record IngestPart(int shard, int number, List<StreamEvents> streams) {
      *
      * @param batch the remaining bytes are an {@link EventBatch} of {@code count} events; they may
      *     be in request memory
+     * @param ids one {@link EventId} for each event, or empty if no event has an id
      */
-    public record StreamEvents(String stream, int count, ByteBuffer batch) {}
+    public record StreamEvents(String stream, int count, ByteBuffer batch, ByteBuffer ids) {}
+
+    /** Identifies the events of one stream in one part, by their index in {@link #streams}. */
+    public record BatchId(int shard, int part, int index) {}
 
     public IngestPart {
         streams = List.copyOf(streams);
+    }
+
+    public int events() {
+        return streams.stream().mapToInt(StreamEvents::count).sum();
+    }
+
+    public boolean hasIds() {
+        return streams.stream().anyMatch(events -> events.ids().hasRemaining());
     }
 }

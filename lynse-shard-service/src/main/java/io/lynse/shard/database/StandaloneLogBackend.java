@@ -6,12 +6,15 @@ import io.lynse.http.backend.LogBackend;
 import io.lynse.http.shards.RetentionLoop;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.SkippedEvents;
 import io.lynse.query.api.QueryShard;
+import io.lynse.query.event.Ingest;
 import io.lynse.query.event.IngestEntries;
-import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestReport;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
@@ -73,33 +76,32 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
      * log.
      */
     @Override
-    public void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
+    public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         membership.requireStandalone(OPERATION);
-        var request =
-                new IngestEntries(
-                        ingest.parts(),
-                        ingest.arrivalMillis(),
-                        ingest.key(),
-                        ingest.digest(),
-                        blockBytesMax);
-        for (IngestPart part : ingest.parts()) {
-            try {
-                append(request.append(part), memory, deadline);
-            } catch (LynseException failed) {
-                throw request.failure(List.of(failed.error()));
-            }
-            request.markStored(part);
+        var request = new IngestEntries(ingest, ingest.digest(), blockBytesMax, true);
+        try {
+            request.appendInOrder(
+                    ingest.parts(), (type, entry) -> append(type, entry, memory, deadline));
+        } catch (LynseException failed) {
+            request.report().failRemaining(ingest.parts(), failed.error());
         }
+        return request.report();
     }
 
     /**
      * Encodes the entry on the heap, so that a large request is charged for only one entry at a
      * time.
      */
-    private void append(BulkMessage entry, RequestMemory memory, Deadline deadline) {
+    private SkippedEvents append(
+            EntryType type, BulkMessage entry, RequestMemory memory, Deadline deadline) {
         memory.countHeap(entry.size());
-        entries.apply(EntryType.APPEND_EVENTS, entry, RequestMemory.unbounded(), deadline);
-        memory.uncountHeap(entry.size());
+        try {
+            ApplyResult.Result result =
+                    entries.apply(type, entry, RequestMemory.unbounded(), deadline);
+            return StandaloneEntries.expect(ApplyResult.EventsAppended.class, result).skipped();
+        } finally {
+            memory.uncountHeap(entry.size());
+        }
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.lynse.shard.grpc;
 
+import com.google.protobuf.ByteString;
+
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.SkippedEvents;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
@@ -34,7 +37,13 @@ final class ApplyResultWire {
                                     : KeyClaimed.newBuilder().setIds(Wire.range(ids)).build());
             case ApplyResult.RowsChanged(long count) ->
                     out.setChanged(RowsChanged.newBuilder().setCount(count));
-            case ApplyResult.DatabaseChanged _, ApplyResult.EventsAppended _ -> {}
+            case ApplyResult.EventsAppended(_, SkippedEvents(var repeated, var conflicting)) -> {
+                if (!repeated.isEmpty())
+                    out.getSkippedBuilder()
+                            .setRepeated(ByteString.copyFrom(repeated.toByteArray()))
+                            .setConflicting(ByteString.copyFrom(conflicting.toByteArray()));
+            }
+            case ApplyResult.DatabaseChanged _ -> {}
             case ApplyResult.CollectionChanged(var info) -> {
                 try {
                     out.setCollection(collectionState(engine.stats(info.id(), false), engine));

@@ -506,8 +506,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
                         .setDiskFull(engine.health().isFull())
                         // Each level includes the lower ones, and level 1 requires streams.
-                        .setFormatLevel(
-                                streams == null ? FormatLevel.VECTORS : FormatLevel.ATTACHMENTS)
+                        .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.LATEST)
                         .setHasStreams(streams != null && streams.hasStreams())
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();

@@ -402,7 +402,7 @@ public final class MetadataOwner implements AutoCloseable {
     public OwnerReport describe() {
         var out =
                 OwnerReport.newBuilder()
-                        .setFormatLevel(FormatLevel.ATTACHMENTS)
+                        .setFormatLevel(FormatLevel.LATEST)
                         .setNodeId(raft.getId().toString())
                         .setDeparture(shutdownOrder.state());
         RaftGroupId group = group().orElse(null);

@@ -74,7 +74,7 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
                             when decoded.entry().suppliedIds() == null ->
                             new RowsGenerated(range);
                     case ApplyResult.RowsWritten _ -> new RowsWritten();
-                    case ApplyResult.EventsAppended(long events) -> new EventsAppended(events);
+                    case ApplyResult.EventsAppended(long events, _) -> new EventsAppended(events);
                     case ApplyResult.RowsChanged(long count) -> new RowsChanged(count);
                     case ApplyResult.RowsMarked _ -> new RowsMarked();
                     case ApplyResult.RowsCompacted(long removed) -> new RowsCompacted(removed);

@@ -3,6 +3,7 @@ package io.lynse.storage.entry;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Ids;
+import io.lynse.model.SkippedEvents;
 import io.lynse.model.cluster.Lsn;
 
 import org.jspecify.annotations.Nullable;
@@ -51,9 +52,14 @@ public record ApplyResult(Lsn lsn, Result result) {
     /**
      * Events were added to log streams.
      *
-     * @param events the number of events
+     * @param events the number of events that were stored
+     * @param skipped the other events of the entry. A cached result does not list them.
      */
-    public record EventsAppended(long events) implements Result {}
+    public record EventsAppended(long events, SkippedEvents skipped) implements Result {
+        public EventsAppended(long events) {
+            this(events, SkippedEvents.NONE);
+        }
+    }
 
     /** The entry was rejected based on the applied state. Nothing was changed. */
     public record Rejected(LynseError error) implements Result {}

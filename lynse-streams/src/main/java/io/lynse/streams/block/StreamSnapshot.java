@@ -14,6 +14,7 @@ import io.lynse.streams.segment.SegmentDescription;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,12 +24,14 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 
 /** The streams of a replica between two entries. It retains their segments until it is closed. */
 public final class StreamSnapshot implements EventSnapshot {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     private final SortedMap<String, List<EventBlock>> blocksByStream;
+    private final ByteBuffer eventIds;
     private final Lsn changedLsn;
     private final long lastSequence;
     private final long version;
@@ -37,11 +40,13 @@ public final class StreamSnapshot implements EventSnapshot {
 
     StreamSnapshot(
             SortedMap<String, List<EventBlock>> blocksByStream,
+            ByteBuffer eventIds,
             Lsn changedLsn,
             long lastSequence,
             long version,
             long revision) {
         this.blocksByStream = Collections.unmodifiableSortedMap(blocksByStream);
+        this.eventIds = eventIds;
         this.changedLsn = changedLsn;
         this.lastSequence = lastSequence;
         this.version = version;
@@ -56,6 +61,11 @@ public final class StreamSnapshot implements EventSnapshot {
     /** Returns the blocks of each stream, oldest first. The caller must not modify the lists. */
     public SortedMap<String, List<EventBlock>> blocksByStream() {
         return blocksByStream;
+    }
+
+    /** Returns the records of the {@link IdWindow}. */
+    public ByteBuffer eventIds() {
+        return eventIds.duplicate();
     }
 
     /** See {@link StreamTable#changedLsn}. */
@@ -163,8 +173,9 @@ public final class StreamSnapshot implements EventSnapshot {
     }
 
     /**
-     * Returns a checksum of the stream names, the blocks and the events, which does not depend on
-     * flushes, merges and uploads. Reads no file. Returns null if a segment is known to be corrupt.
+     * Returns a checksum of the stream names, the blocks, the events and their ids, which does not
+     * depend on flushes, merges and uploads. Reads no file. Returns null if a segment is known to
+     * be corrupt.
      */
     public @Nullable RowChecksum checksum() {
         long events = 0;
@@ -182,7 +193,10 @@ public final class StreamSnapshot implements EventSnapshot {
             }
             sum += hash.getAsLong();
         }
-        return new RowChecksum(events, sum);
+        // Without ids, the checksum must equal that of a build that does not support them.
+        var ids = new CRC32C();
+        ids.update(eventIds());
+        return new RowChecksum(events, sum + ids.getValue());
     }
 
     private void forEachSegment(Consumer<StoredSegment> action) {

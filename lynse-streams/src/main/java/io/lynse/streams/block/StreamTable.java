@@ -1,8 +1,11 @@
 package io.lynse.streams.block;
 
 import io.lynse.model.Deadline;
+import io.lynse.model.SkippedEvents;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.EventBatchWriter;
+import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
@@ -15,8 +18,10 @@ import io.lynse.streams.segment.SegmentObject;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +51,7 @@ public final class StreamTable implements AutoCloseable {
     private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
+    private final IdWindow ids;
     private Lsn changed;
     private long lastSequence;
     private long version = VERSIONS.incrementAndGet();
@@ -62,6 +68,10 @@ public final class StreamTable implements AutoCloseable {
             StreamDirectory directory, SegmentCache cache, @Nullable StreamManifest manifest) {
         this.cache = cache;
         changed = manifest == null ? Lsn.NONE : manifest.lsn();
+        ids =
+                new IdWindow(
+                        manifest == null ? ByteBuffer.allocate(0) : manifest.eventIds(),
+                        IdWindow.IDS_MAX);
         if (manifest == null) return;
         lastSequence = manifest.lastSequence();
         for (StreamManifest.ListedStream stream : manifest.streams()) {
@@ -85,39 +95,56 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /**
-     * Applies the batches of one entry atomically.
+     * The effect of one entry.
      *
-     * @return the blocks that received events
+     * @param blocks the blocks that received events
      */
-    public synchronized List<EventBlock> append(
-            Lsn lsn,
-            long arrivalMillis,
-            long blockBytesMax,
-            List<Map.Entry<String, EventBatch>> batches) {
+    public record Appended(List<EventBlock> blocks, SkippedEvents skipped) {}
+
+    /** Applies the batches of one entry atomically, without the events that repeat an id. */
+    public synchronized Appended append(
+            Lsn lsn, long arrivalMillis, long blockBytesMax, List<NamedBatch> batches) {
         requireOpen();
         sealBlocksOpenSince(arrivalMillis - BLOCK_AGE_MILLIS_MAX);
+        SkippedEvents skipped = ids.add(batches, arrivalMillis);
         var appended = new ArrayList<EventBlock>();
-        for (Map.Entry<String, EventBatch> each : batches) {
-            var blocks = new ArrayList<>(streams.getOrDefault(each.getKey(), List.of()));
+        int start = 0;
+        for (NamedBatch each : batches) {
+            int end = start + each.batch().count();
+            EventBatch batch = without(each.batch(), skipped.repeated().get(start, end));
+            start = end;
+            if (batch.count() == 0) continue;
+            var blocks = new ArrayList<>(streams.getOrDefault(each.stream(), List.of()));
             EventBlock before =
                     blocks.isEmpty() || blocks.getLast().sealed()
-                            ? EventBlock.empty(each.getKey(), lastSequence + 1, arrivalMillis)
+                            ? EventBlock.empty(each.stream(), lastSequence + 1, arrivalMillis)
                             : blocks.removeLast();
             EventBlock after =
                     before.append(
-                            new BatchChunk.Numbered(lastSequence + 1, each.getValue()),
+                            new BatchChunk.Numbered(lastSequence + 1, batch),
                             arrivalMillis,
                             blockBytesMax);
             blocks.add(after);
             appended.add(after);
-            streams.put(each.getKey(), blocks);
-            lastSequence += each.getValue().count();
+            streams.put(each.stream(), blocks);
+            lastSequence += batch.count();
             addBufferedBytes(after.buffer().heapBytes() - before.buffer().heapBytes());
         }
         oldestOpenArrivalMillis = Math.min(oldestOpenArrivalMillis, arrivalMillis);
         onEventsChanged(lsn);
         notifyAll();
-        return appended;
+        return new Appended(appended, skipped);
+    }
+
+    private static EventBatch without(EventBatch batch, BitSet skipped) {
+        if (skipped.isEmpty()) return batch;
+        var kept = new EventBatchWriter();
+        var event = new LogEvent();
+        EventBatch.Reader reader = batch.reader();
+        for (int i = 0; reader.next(event); i++) {
+            if (!skipped.get(i)) kept.add(event);
+        }
+        return EventBatch.parse(kept.toBytes());
     }
 
     /** Seals the open blocks whose first event arrived at or before the given time. */
@@ -160,14 +187,16 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /**
-     * Drops the matching blocks, and the streams that then have none.
+     * Drops the blocks and the ids that arrived before the given time, and the streams that then
+     * have no block.
      *
      * @return the first sequence numbers of the blocks
      */
-    public Set<Long> expire(Lsn lsn, Predicate<EventBlock> isExpired) {
+    public Set<Long> expire(Lsn lsn, long beforeMillis) {
         List<EventBlock> expired;
         synchronized (this) {
-            expired = removeBlocks(isExpired);
+            expired = removeBlocks(block -> block.lastArrivalMillis() < beforeMillis);
+            boolean droppedIds = ids.expire(beforeMillis);
             expiredAhead.values().removeIf(ahead -> ahead.compareTo(lsn) <= 0);
             boolean dropped =
                     streams.entrySet()
@@ -175,7 +204,7 @@ public final class StreamTable implements AutoCloseable {
                                     stream ->
                                             stream.getValue().isEmpty()
                                                     && !expiredAhead.containsKey(stream.getKey()));
-            if (dropped || !expired.isEmpty()) onEventsChanged(lsn);
+            if (dropped || droppedIds || !expired.isEmpty()) onEventsChanged(lsn);
         }
         return release(expired);
     }
@@ -308,7 +337,8 @@ public final class StreamTable implements AutoCloseable {
         if (closed) {
             throw StreamSnapshot.unavailable("the node is stopping, or its data is being replaced");
         }
-        return new StreamSnapshot(new TreeMap<>(streams), changed, lastSequence, version, revision);
+        return new StreamSnapshot(
+                new TreeMap<>(streams), ids.records(), changed, lastSequence, version, revision);
     }
 
     /** See {@link EventSource#awaitEventsAfter}. An interrupt also ends the wait. */

@@ -11,6 +11,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,21 +26,26 @@ import java.util.zip.CRC32C;
  * length as an int.
  *
  * <pre>
- * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] crc32c(int)
+ * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] [id byte] crc32c(int)
  * stream   = name(length as a short, then ASCII) [block]
  * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment] [object]
  * segment  = id {@link SegmentDescription}
  * object   = key(length as a short, then modified UTF-8) {@link SegmentDescription}
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it. Version 1 has no object lists.
- * It is written whenever no block is remote, so that older builds can open the manifest.
+ * Other numbers are longs. The checksum covers all bytes before it. Version 2 has no ids, and
+ * version 1 also has no object lists. The lowest sufficient version is written, so that older
+ * builds can open the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
+ * @param eventIds the remaining bytes are the records that {@code IdWindow} describes
  */
 public record StreamManifest(
-        long generation, Lsn lsn, long lastSequence, List<ListedStream> streams) {
-
+        long generation,
+        Lsn lsn,
+        long lastSequence,
+        List<ListedStream> streams,
+        ByteBuffer eventIds) {
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
     /** A local block has only segments, and a remote block has only objects. */
@@ -70,6 +76,7 @@ public record StreamManifest(
     private static final byte[] MAGIC = "LYNSESTM".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION_LOCAL = 1;
     private static final int VERSION_REMOTE = 2;
+    private static final int VERSION_IDS = 3;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -84,7 +91,9 @@ public record StreamManifest(
         var out = new DataOutputStream(bytes);
         out.write(MAGIC);
         boolean hasRemote = blocks().anyMatch(block -> !block.objects.isEmpty());
-        out.writeInt(hasRemote ? VERSION_REMOTE : VERSION_LOCAL);
+        int version =
+                eventIds.hasRemaining() ? VERSION_IDS : hasRemote ? VERSION_REMOTE : VERSION_LOCAL;
+        out.writeInt(version);
         out.writeLong(generation);
         out.writeLong(lsn.value());
         out.writeLong(lastSequence);
@@ -92,7 +101,11 @@ public record StreamManifest(
         for (ListedStream stream : streams) {
             out.writeUTF(stream.name);
             out.writeInt(stream.blocks.size());
-            for (ListedBlock block : stream.blocks) write(block, hasRemote, out);
+            for (ListedBlock block : stream.blocks) write(block, version >= VERSION_REMOTE, out);
+        }
+        if (version >= VERSION_IDS) {
+            out.writeInt(eventIds.remaining());
+            Channels.newChannel(bytes).write(eventIds.duplicate());
         }
         out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
         return bytes.toByteArray();
@@ -132,14 +145,14 @@ public record StreamManifest(
                 new DataInputStream(
                         new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
         int version = in.readInt();
-        if (version != VERSION_LOCAL && version != VERSION_REMOTE) {
+        if (version < VERSION_LOCAL || version > VERSION_IDS) {
             throw new StorageOpenException(
                     "the manifest "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports versions up to "
-                            + VERSION_REMOTE
+                            + VERSION_IDS
                             + "; run a newer version of Lynse");
         }
         long generation = in.readLong();
@@ -150,10 +163,11 @@ public record StreamManifest(
             String name = in.readUTF();
             var blocks = new ArrayList<ListedBlock>();
             for (int count = in.readInt(); count > 0; count--)
-                blocks.add(readBlock(in, version == VERSION_REMOTE));
+                blocks.add(readBlock(in, version >= VERSION_REMOTE));
             streams.add(new ListedStream(name, blocks));
         }
-        return new StreamManifest(generation, lsn, lastSequence, streams);
+        byte[] ids = in.readNBytes(version >= VERSION_IDS ? in.readInt() : 0);
+        return new StreamManifest(generation, lsn, lastSequence, streams, ByteBuffer.wrap(ids));
     }
 
     private static ListedBlock readBlock(DataInputStream in, boolean withObjects)
