@@ -73,6 +73,11 @@ class LogsPageIT {
     }
 
     @Test
+    void anEmptyResultSuggestsTheNearestField() {
+        open("from page-web stauts=500", storedHour()).waitForText(".query-hint", "'status'");
+    }
+
+    @Test
     void theHistogramZoomsByKeyboardAndByDragging() {
         open("from page-web", storedHour()).waitForText("#event-count", "360 events");
         browser.script("document.querySelector('#histogram button').focus()");

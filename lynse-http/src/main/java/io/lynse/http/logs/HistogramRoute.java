@@ -41,8 +41,13 @@ final class HistogramRoute {
 
     void histogram(HttpServletRequest request, HttpServletResponse response) throws IOException {
         LogParameters parameters = LogParameters.of(request);
-        long from = parameters.timeNanos("from", "-1h");
-        long to = parameters.timeNanos("to", "now");
+        if (!parameters.queryText().isBlank()) {
+            throw LogErrors.validation(
+                    "q is not allowed: /histogram counts all events of its indexes. To count the"
+                            + " matches of a query, end that query with timechart.");
+        }
+        long from = parameters.fromNanos("-1h");
+        long to = parameters.toNanos("now");
         int requested = (int) parameters.integer("buckets", BUCKETS_DEFAULT, 1, BUCKETS_MAX);
         HistogramBuckets buckets = HistogramBuckets.of(from, to, requested);
         String groupBy = parameters.text("group_by", "");

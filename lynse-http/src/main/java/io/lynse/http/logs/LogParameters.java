@@ -57,9 +57,11 @@ public final class LogParameters {
     LogQuery query() {
         return new LogQuery(
                 requiredQueryText(),
-                bound("from", "earliest", Long.MIN_VALUE),
-                bound("to", "latest", Long.MAX_VALUE),
-                flag("allow_partial"));
+                has("from") || has("earliest") ? fromNanos("") : Long.MIN_VALUE,
+                has("to") || has("latest") ? toNanos("") : Long.MAX_VALUE,
+                flag("allow_partial"),
+                now,
+                true);
     }
 
     /** Returns the text of the query, or an empty string if there is none. */
@@ -73,12 +75,15 @@ public final class LogParameters {
         return text;
     }
 
-    private long bound(String name, String alias, long open) {
-        String given = has(name) ? name : alias;
-        return has(given) ? timeNanos(given, "") : open;
+    long fromNanos(String defaultText) {
+        return timeNanos(has("from") ? "from" : "earliest", defaultText);
     }
 
-    long timeNanos(String name, String defaultText) {
+    long toNanos(String defaultText) {
+        return timeNanos(has("to") ? "to" : "latest", defaultText);
+    }
+
+    private long timeNanos(String name, String defaultText) {
         return TimeBound.parse(name, text(name, defaultText), now);
     }
 

@@ -7,6 +7,7 @@ import io.lynse.http.limit.BodyFilter;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryHint;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 
@@ -99,7 +100,18 @@ final class QueryRoutes {
             meta.put("shards_total", outcome.shardCount());
             meta.put("shards_failed", outcome.failedShards().size());
         }
+        if (!outcome.hints().isEmpty()) {
+            meta.put("hints", outcome.hints().stream().map(QueryRoutes::hint).toList());
+        }
         return meta;
+    }
+
+    private static Map<String, String> hint(QueryHint hint) {
+        var object = new LinkedHashMap<String, String>();
+        object.put("code", hint.code().name());
+        object.put("message", hint.message());
+        object.put("suggestion", hint.suggestion());
+        return object;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lynse.model.ProductVersion;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.syntax.TimeExpression;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -123,8 +124,8 @@ final class StatusRoutes {
         var query =
                 new LogQuery(
                         "from * | stats count",
-                        TimeBound.nanos(midnight),
-                        TimeBound.nanos(midnight.plus(Duration.ofDays(1))),
+                        TimeExpression.nanos(midnight),
+                        TimeExpression.nanos(midnight.plus(Duration.ofDays(1))),
                         false);
         return Objects.requireNonNull(rows(query, request, deadline).getFirst().get("count"));
     }

@@ -64,7 +64,7 @@ final class TailRoute implements ApplicationListener<ContextClosedEvent> {
         LogParameters parameters = LogParameters.of(request);
         String text = parameters.queryText();
         int count = (int) parameters.integer("count", COUNT_DEFAULT, 0, COUNT_MAX);
-        long fromNanos = parameters.timeNanos("from", "-1h");
+        long fromNanos = parameters.fromNanos("-1h");
         ClientSocket client = ClientSocket.of(request);
         acquire();
         clients.add(client);

@@ -29,14 +29,15 @@ Log queries:
   errorFormat: Log
   schemas:
     LogQuery: {type: string, maxLength: 65536, example: level=ERROR | stats count by host}
-    Time: {type: string, description: "RFC 3339, now, or an offset such as -15m."}
+    Time: {type: string, description: "RFC 3339, now, an offset such as -15m or -1d@d, epoch seconds, or 01/15/2025:08:00:00 in UTC."}
     LogResult:
       data:
         anyOf:
           - {type: object, properties: {type: {type: string, enum: [events]}, events: [object], total: integer, has_more: boolean}}
           - type: object
             properties: {type: {type: string, enum: [aggregate, timechart]}, columns: [string], rows: [[any]], total_rows: integer, has_more: boolean}
-      meta: {took_ms: number, scanned: integer, query_id: string, approximate~: boolean, partial~: boolean, shards_total~: integer, shards_failed~: integer}
+      meta: {took_ms: number, scanned: integer, query_id: string, approximate~: boolean, partial~: boolean, shards_total~: integer, shards_failed~: integer,
+             hints~: [{code: string, message: string, suggestion: string}]}
   shared:
     - &logQuery {q: LogQuery, from~: Time, to~: Time, allow_partial: *off}
     - &logPage
@@ -44,8 +45,8 @@ Log queries:
       limit: {type: integer, minimum: 0, default: 1000, description: "A value above 50,000 is treated as 50,000."}
       offset: {type: integer, minimum: 0, default: 0}
   routes:
-    POST /api/v1/query: {summary: Run a query, body: *logPage, json: LogResult}
-    GET /api/v1/query: {summary: Run a query, query: *logPage, json: LogResult}
+    POST /api/v1/query: {summary: Run a query, description: &bothRanges A time range in the query narrows that of the request., body: *logPage, json: LogResult}
+    GET /api/v1/query: {summary: Run a query, description: *bothRanges, query: *logPage, json: LogResult}
     POST /api/v1/query/stream:
       summary: Stream a whole result
       description: The response has one object per row. A complete result ends with a __meta line, and a failed one with an __error line.
@@ -57,7 +58,7 @@ Log queries:
       json: {data: {is_valid: boolean, errors: [{message: string, suggestion~: string}]}}
     GET /api/v1/tail:
       summary: Follow matching events
-      description: Sends the server-sent events result, catchup_done, heartbeat, error and close, for up to 24 hours.
+      description: Sends the server-sent events result, catchup_done, heartbeat, error and close, for up to 24 hours. The query cannot contain a time range.
       query: {q~: {type: string, example: level=ERROR}, count: {type: integer, minimum: 0, default: 100}, from~: Time}
       produces: {text/event-stream: string}
     GET /api/v1/fields:
@@ -76,6 +77,7 @@ Log queries:
       json: {data: {indexes: [{name: string, retention_period: string, replication_factor: integer}]}}
     GET /api/v1/histogram:
       summary: Count events over time
+      description: The route takes no query, and rejects q.
       query:
         {from~: Time, to~: Time, index~: string, group_by~: string,
          buckets: {type: integer, minimum: 1, default: 60, description: "A value above 1,000 is treated as 1,000."}}

@@ -112,6 +112,33 @@ class LogReadRoutesIT {
     }
 
     @Test
+    void aRangeInTheQueryNarrowsThatOfTheRequest() {
+        JsonNode data =
+                data(
+                        query(
+                                "{\"q\":\"latest=11/14/2023:22:13:50 | table"
+                                        + " _raw\",\"from\":\"1700000010\"}"));
+        assertJson(data.get("events"), "[{\"_raw\":\"b\"},{\"_raw\":\"c\"}]");
+    }
+
+    @Test
+    void anEmptyResultNamesTheUnknownField() {
+        String body = "{\"q\":\"levle=INFO\"}";
+        JsonNode hint = TestServer.body(query(body)).at("/meta/hints/0");
+        assertThat(hint.get("code").asString()).isEqualTo("UNKNOWN_FIELD");
+        assertThat(hint.get("suggestion").asString()).contains("'level'");
+        assertThat(
+                        TestServer.body(server.http.json("/api/v1/query/stream", body))
+                                .at("/__meta/hints/0"))
+                .isEqualTo(hint);
+    }
+
+    @Test
+    void theHistogramRejectsAQuery() {
+        assertThat(server.http.get("/api/v1/histogram?q=error").statusCode()).isEqualTo(400);
+    }
+
+    @Test
     void rangeIncludesItsStartAndExcludesItsEnd() {
         JsonNode data =
                 data(

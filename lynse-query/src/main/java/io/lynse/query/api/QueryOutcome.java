@@ -11,6 +11,7 @@ import java.util.List;
  *     considered
  * @param approximate whether a distinct count or a percentile is an estimate
  * @param failedShards the shards that were skipped, because the query allows partial results
+ * @param hints empty unless the query asked for hints
  */
 public record QueryOutcome(
         Type type,
@@ -19,7 +20,8 @@ public record QueryOutcome(
         long scanned,
         boolean approximate,
         int shardCount,
-        List<String> failedShards) {
+        List<String> failedShards,
+        List<QueryHint> hints) {
     public enum Type {
         EVENTS,
         AGGREGATE,
@@ -29,5 +31,6 @@ public record QueryOutcome(
     public QueryOutcome {
         columns = List.copyOf(columns);
         failedShards = List.copyOf(failedShards);
+        hints = List.copyOf(hints);
     }
 }

@@ -45,11 +45,19 @@ public final class DistributedQueries implements LogQueries {
     public QueryOutcome run(
             LogQuery query, long offset, long limit, RowSink sink, Deadline deadline) {
         QueryPlan plan = QueryPlanner.plan(query.text());
-        var scope = ShardRequest.Scope.of(query);
+        var scope = ShardRequest.Scope.of(query, plan);
+        ResultHints hints = query.wantsHints() ? new ResultHints(query, plan, scope) : null;
+        RowSink observed =
+                hints == null
+                        ? sink
+                        : row -> {
+                            hints.observe(row);
+                            sink.accept(row);
+                        };
         var calls = new ShardCalls(shards.get(), query.allowPartial(), deadline);
         try (var budget = new QueryBudget(memory, deadline)) {
             budget.checkDeadline();
-            var window = new ResultWindow(plan, offset, limit, sink, budget);
+            var window = new ResultWindow(plan, offset, limit, observed, budget);
             var pipeline =
                     new CoordinatorPipeline(
                             plan.coordinatorStages(),
@@ -78,14 +86,19 @@ public final class DistributedQueries implements LogQueries {
                                         pipeline);
                     };
             pipeline.finish();
+            long total = Math.max(window.rows(), totals.countedRows);
+            List<QueryShard> complete = calls.failedShards().isEmpty() ? calls.shards() : List.of();
             return new QueryOutcome(
                     plan.type(),
                     window.columns(),
-                    Math.max(window.rows(), totals.countedRows),
+                    total,
                     totals.scanned,
                     totals.approximate || pipeline.isApproximate(),
                     calls.shards().size(),
-                    calls.failedShards());
+                    calls.failedShards(),
+                    hints == null
+                            ? List.of()
+                            : hints.find(total, totals.scanned, complete, memory, deadline));
         }
     }
 

@@ -78,6 +78,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         requests.increment();
         awaitEvents(decoded, source, deadline);
         try (EventSnapshot snapshot = source.snapshot()) {
+            ShardRequest.requireSameMeaning(request, decoded);
             if (decoded instanceof ShardRequest.Streams)
                 return ShardResponse.streams(snapshot.streams());
             if (decoded instanceof ShardRequest.Live live
@@ -141,6 +142,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
             case ShardRequest.Page page -> page(page, snapshot, budget);
             case ShardRequest.Live live -> live(live, snapshot, budget);
             case ShardRequest.Fields _ -> fields(snapshot, budget);
+            case ShardRequest.FindFields find ->
+                    threads.call(budget, () -> FieldProbe.run(find, snapshot, budget));
             case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams());
         };
     }

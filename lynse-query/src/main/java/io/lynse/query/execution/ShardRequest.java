@@ -3,13 +3,18 @@ package io.lynse.query.execution;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryException;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.RowPosition;
+import io.lynse.query.syntax.QueryParser;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A request from a coordinator to a shard. It holds the whole state of the query, so any member of
@@ -18,15 +23,21 @@ import java.time.Duration;
  * <p>The encoding is the protocol version, a byte for the kind, and the components in their order.
  */
 sealed interface ShardRequest {
-    /** Changes whenever the encoding, the planner or a partial state changes. */
-    int PROTOCOL_VERSION = 1;
+    /**
+     * The newest version. It changes whenever the encoding, the meaning of a text, the planner or a
+     * partial state changes. A request has the oldest version that gives its text the same meaning,
+     * so that older shards answer the queries that they understand, and refuse the others.
+     */
+    int PROTOCOL_VERSION = 2;
 
     /** A query over the events between two times, both inclusive. */
     record Scope(String text, long minTimeNanos, long maxTimeNanos) {
-        static Scope of(LogQuery query) {
-            if (query.toNanos() <= query.fromNanos()) return new Scope(query.text(), 1, 0);
-            long max = query.toNanos() == Long.MAX_VALUE ? Long.MAX_VALUE : query.toNanos() - 1;
-            return new Scope(query.text(), query.fromNanos(), max);
+        /** Resolves the time range in the text. Shards ignore that range, and use only this one. */
+        static Scope of(LogQuery query, QueryPlan plan) {
+            long from = Math.max(query.fromNanos(), plan.startNanos(query.now()));
+            long to = Math.min(query.toNanos(), plan.endNanos(query.now()));
+            if (to <= from) return new Scope(query.text(), 1, 0);
+            return new Scope(query.text(), from, to == Long.MAX_VALUE ? Long.MAX_VALUE : to - 1);
         }
 
         private static Scope read(ValueInput in) {
@@ -78,8 +89,43 @@ sealed interface ShardRequest {
 
     record Fields() implements ShardRequest {}
 
+    /**
+     * Asks for the stored fields in the scope, until all the names are found. This request needs no
+     * new version: a shard that lacks it reports an invalid request, which is not retried.
+     */
+    record FindFields(Scope scope, List<String> names, int chunksMax) implements ShardRequest {
+        private static FindFields read(ValueInput in) {
+            Scope scope = Scope.read(in);
+            var names = new ArrayList<String>();
+            for (int left = in.readCount(); left > 0; left--) names.add(in.readString());
+            return new FindFields(scope, names, in.readInt());
+        }
+    }
+
+    private int version() {
+        return switch (this) {
+            case Aggregate aggregate -> QueryParser.parse(aggregate.scope.text).version();
+            case Page page -> QueryParser.parse(page.scope.text).version();
+            case Live live -> QueryParser.parse(live.text).version();
+            case FindFields find -> QueryParser.parse(find.scope.text).version();
+            case Streams _, Fields _ -> 1;
+        };
+    }
+
+    /**
+     * Throws INVALID_QUERY if an older coordinator has read the text differently. It would ignore a
+     * time range in the text, or expect another split of the commands.
+     */
+    static void requireSameMeaning(byte[] bytes, ShardRequest decoded) {
+        if (new ValueInput(bytes).readLong() >= decoded.version()) return;
+        throw new QueryException(
+                QueryException.Code.INVALID_QUERY,
+                "The query uses syntax that the coordinating node does not support.",
+                "Send the query to an upgraded node, or finish the upgrade.");
+    }
+
     default byte[] encode() {
-        ValueOutput out = new ValueOutput().writeLong(PROTOCOL_VERSION);
+        ValueOutput out = new ValueOutput().writeLong(version());
         switch (this) {
             case Aggregate aggregate -> aggregate.scope.write(out.writeByte(1));
             case Page page -> {
@@ -96,11 +142,16 @@ sealed interface ShardRequest {
             }
             case Streams _ -> out.writeByte(4);
             case Fields _ -> out.writeByte(5);
+            case FindFields find -> {
+                find.scope.write(out.writeByte(6)).writeLong(find.names.size());
+                find.names.forEach(out::writeString);
+                out.writeLong(find.chunksMax);
+            }
         }
         return out.take();
     }
 
-    /** Throws Unavailable for another protocol version, and InvalidArgument for malformed bytes. */
+    /** Throws Unavailable for a newer protocol version, and InvalidArgument for malformed bytes. */
     static ShardRequest decode(byte[] bytes) {
         var in = new ValueInput(bytes);
         try {
@@ -123,6 +174,7 @@ sealed interface ShardRequest {
                                 in.readInt());
                 case 4 -> new Streams();
                 case 5 -> new Fields();
+                case 6 -> FindFields.read(in);
                 default -> throw new IllegalArgumentException("unknown kind of query request");
             };
         } catch (IllegalArgumentException malformed) {
@@ -133,7 +185,7 @@ sealed interface ShardRequest {
     }
 
     private static void checkVersion(long version) {
-        if (version == PROTOCOL_VERSION) return;
+        if (version >= 1 && version <= PROTOCOL_VERSION) return;
         throw new LynseException(
                 new LynseError.Unavailable(
                         "the request uses log query protocol "

@@ -1,12 +1,11 @@
 package io.lynse.query.expression;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.syntax.TimeFormat;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
 import java.util.Locale;
 
 /** The operators and functions on text. Positions and lengths count code points. */
@@ -98,38 +97,11 @@ final class TextFunctions {
         return next == pattern.length();
     }
 
-    /** Formats in UTC. An unknown directive is copied unchanged. */
     static @Nullable String formatTime(Object value, Object format) {
         Instant instant = Values.time(value);
         if (instant == null) return null;
-        LocalDateTime time = LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
-        String directives = Values.text(format);
-        var text = new StringBuilder();
-        int at = 0;
-        while (at < directives.length()) {
-            char next = directives.charAt(at++);
-            if (next == '%' && at < directives.length())
-                append(text, directives.charAt(at++), time);
-            else text.append(next);
-        }
+        String text = TimeFormat.format(instant, Values.text(format), CHARS_MAX);
         requireWithinLimit(text.length());
-        return text.toString();
-    }
-
-    private static void append(StringBuilder text, char directive, LocalDateTime time) {
-        switch (directive) {
-            case 'Y' -> text.append(time.getYear());
-            case 'm' -> appendTwoDigits(text, time.getMonthValue());
-            case 'd' -> appendTwoDigits(text, time.getDayOfMonth());
-            case 'H' -> appendTwoDigits(text, time.getHour());
-            case 'M' -> appendTwoDigits(text, time.getMinute());
-            case 'S' -> appendTwoDigits(text, time.getSecond());
-            case '%' -> text.append('%');
-            default -> text.append('%').append(directive);
-        }
-    }
-
-    private static void appendTwoDigits(StringBuilder text, int number) {
-        text.append(number / 10).append(number % 10);
+        return text;
     }
 }

@@ -2,10 +2,13 @@ package io.lynse.query.plan;
 
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.expression.WildcardPattern;
+import io.lynse.query.syntax.Pipeline;
 import io.lynse.query.syntax.Stage;
 import io.lynse.query.transform.EventSelection;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * A query, split between the shards and the coordinator. Thread-safe.
@@ -16,6 +19,7 @@ import java.util.List;
  * @param columns the result columns that are known before the query runs; empty for events
  */
 public record QueryPlan(
+        Pipeline pipeline,
         List<WildcardPattern> sources,
         EventSelection selection,
         ShardStep shardStep,
@@ -25,6 +29,22 @@ public record QueryPlan(
 
     public boolean readsStream(String name) {
         return sources.stream().anyMatch(source -> source.matches(name));
+    }
+
+    /** Returns the inclusive start of the time range in the text, or Long.MIN_VALUE. */
+    public long startNanos(Instant now) {
+        return bounds(true, now).max().orElse(Long.MIN_VALUE);
+    }
+
+    /** Returns the exclusive end of the time range in the text, or Long.MAX_VALUE. */
+    public long endNanos(Instant now) {
+        return bounds(false, now).min().orElse(Long.MAX_VALUE);
+    }
+
+    private LongStream bounds(boolean starts, Instant now) {
+        return pipeline.timeBounds().stream()
+                .filter(bound -> bound.isStart() == starts)
+                .mapToLong(bound -> bound.time().resolveNanos(now));
     }
 
     /** Returns whether the shards' rows arrive last to first, and must be reversed for a tail. */

@@ -44,16 +44,25 @@ public final class QueryPlanner {
             }
             step = scan(keys, rest);
         }
-        return withColumns(pipeline.sourcesOrDefault(), prefix, step, rest, stages);
+        return withColumns(pipeline.sourcesOrDefault(), prefix, step, rest, pipeline);
     }
 
     /**
      * Plans a live query, whose shards scan in the given order. Throws UNSUPPORTED_COMMAND for a
-     * command that needs the end of its input, or unbounded state.
+     * command that needs the end of its input, or unbounded state, and for a time range.
      */
     public static QueryPlan planLive(String text, RowOrder order) {
         Pipeline pipeline = QueryParser.parse(text);
         List<Stage> stages = pipeline.stages();
+        if (!pipeline.timeBounds().isEmpty()) {
+            throw new QueryException(
+                    QueryException.Code.UNSUPPORTED_COMMAND,
+                    "The time range at position "
+                            + pipeline.timeBounds().getFirst().position()
+                            + " cannot apply to a live tail.",
+                    "Remove it. The parameter 'from' limits the stored events that are sent"
+                            + " first.");
+        }
         for (Stage stage : stages) {
             if (stage instanceof Stage.RowWise || stage instanceof Stage.Head) continue;
             throw new QueryException(
@@ -68,7 +77,7 @@ public final class QueryPlanner {
                 prefix,
                 ShardStep.Scan.of(order),
                 stages.subList(prefix.size(), stages.size()),
-                stages);
+                pipeline);
     }
 
     private static List<Stage.RowWise> rowWisePrefix(List<Stage> stages) {
@@ -102,7 +111,7 @@ public final class QueryPlanner {
         return null;
     }
 
-    private static Collection<String> reads(Stage stage) {
+    static Collection<String> reads(Stage stage) {
         return switch (stage) {
             case Stage.RowWise rowWise -> RowTransform.of(rowWise).reads();
             case Stage.Sort sort -> sort.keys().stream().map(Stage.SortKey::field).toList();
@@ -118,10 +127,10 @@ public final class QueryPlanner {
             List<Stage.RowWise> prefix,
             ShardStep step,
             List<Stage> rest,
-            List<Stage> allStages) {
+            Pipeline pipeline) {
         QueryOutcome.Type type = QueryOutcome.Type.EVENTS;
         List<String> columns = List.of();
-        for (Stage stage : allStages) {
+        for (Stage stage : pipeline.stages()) {
             Aggregation aggregation = Aggregation.of(stage);
             if (aggregation != null) {
                 type =
@@ -134,6 +143,7 @@ public final class QueryPlanner {
             }
         }
         return new QueryPlan(
+                pipeline,
                 sources.stream().map(WildcardPattern::of).toList(),
                 new EventSelection(prefix),
                 step,

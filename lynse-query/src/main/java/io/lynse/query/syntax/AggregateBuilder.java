@@ -29,7 +29,7 @@ final class AggregateBuilder {
         return Map.copyOf(kinds);
     }
 
-    static AggregateCall build(AggregateContext aggregate) {
+    static AggregateCall build(AggregateContext aggregate, ExprBuilder expressions) {
         CallContext call = aggregate.call();
         Token function = call.getStart();
         int percentile = percentile(function);
@@ -38,7 +38,7 @@ final class AggregateBuilder {
                 aggregate.alias() == null
                         ? defaultName(call)
                         : PipelineBuilder.field(aggregate.alias().field());
-        return new AggregateCall(kind, argument(kind, call), percentile, name);
+        return new AggregateCall(kind, argument(kind, call, expressions), percentile, name);
     }
 
     /** Returns 0 if the function is not a percentile. */
@@ -55,10 +55,10 @@ final class AggregateBuilder {
         return percentile;
     }
 
-    private static @Nullable Expr argument(Kind kind, CallContext call) {
+    private static @Nullable Expr argument(Kind kind, CallContext call, ExprBuilder expressions) {
         if (call.field() != null) return new Expr.Field(PipelineBuilder.field(call.field()));
         if (call.expression() != null) {
-            Expr value = new ExprBuilder().visit(call.expression());
+            Expr value = expressions.visit(call.expression());
             if (kind != Kind.COUNT) return value;
             var counted =
                     new Expr.Compare(value, ComparisonOperator.NOT_EQUAL, new Expr.Literal(false));

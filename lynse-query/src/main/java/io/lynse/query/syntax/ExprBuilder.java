@@ -29,20 +29,48 @@ final class ExprBuilder extends PipelineParserBaseVisitor<Expr> {
     private static final Map<String, ScalarFunction> FUNCTIONS =
             Tokens.byName(ScalarFunction.values());
 
+    private final QueryNotes notes;
+
+    ExprBuilder(QueryNotes notes) {
+        this.notes = notes;
+    }
+
     private List<Expr> visitAll(List<? extends ParserRuleContext> rules) {
         return rules.stream().map(this::visit).toList();
     }
 
     @Override
     public Expr visitExpression(ExpressionContext expression) {
-        List<Expr> operands = visitAll(expression.conjunction());
-        return operands.size() == 1 ? operands.getFirst() : new Expr.Or(operands);
+        List<ConjunctionContext> operands = expression.conjunction();
+        return operands.size() == 1
+                ? visit(operands.getFirst())
+                : new Expr.Or(conditions(operands));
     }
 
     @Override
     public Expr visitConjunction(ConjunctionContext conjunction) {
-        List<Expr> operands = visitAll(conjunction.negation());
-        return operands.size() == 1 ? operands.getFirst() : new Expr.And(operands);
+        List<NegationContext> operands = conjunction.negation();
+        return operands.size() == 1
+                ? visit(operands.getFirst())
+                : new Expr.And(conditions(operands));
+    }
+
+    private List<Expr> conditions(List<? extends ParserRuleContext> rules) {
+        return rules.stream().map(this::condition).toList();
+    }
+
+    /** Rejects a number or a string, as in {@code status = 500 or 502}, which is never true. */
+    Expr condition(ParserRuleContext rule) {
+        Expr condition = visit(rule);
+        if (condition instanceof Expr.Literal(Object value)
+                && (value instanceof Number || value instanceof String)) {
+            throw SyntaxErrors.invalid(
+                    rule.getStart(),
+                    SyntaxErrors.quote(rule.getText()) + " is a value, not a condition",
+                    "Compare a field with it, as in status in (500, 502). To find text in the"
+                            + " line, use the search command.");
+        }
+        return condition;
     }
 
     @Override
@@ -50,19 +78,65 @@ final class ExprBuilder extends PipelineParserBaseVisitor<Expr> {
         if (negation.NOT() != null) return new Expr.Not(visit(negation.negation()));
         Expr value = visit(negation.sum());
         return switch (negation.test()) {
-            case ComparisonTestContext test ->
-                    new Expr.Compare(
-                            value,
-                            ComparisonOperator.of(test.getStart().getText()),
-                            visit(test.sum()));
-            case LikeTestContext test ->
-                    negateIf(test.NOT(), new Expr.Like(value, visit(test.sum())));
+            case ComparisonTestContext test -> comparison(value, test);
+            case LikeTestContext test -> negateIf(test.NOT(), like(value, test));
             case ListTestContext test ->
                     negateIf(test.NOT(), new Expr.In(value, visitAll(test.sum())));
             case NullTestContext test ->
                     negateIf(test.NOT(), new Expr.Call(ScalarFunction.ISNULL, List.of(value)));
             case null, default -> value;
         };
+    }
+
+    private Expr comparison(Expr left, ComparisonTestContext test) {
+        var operator = ComparisonOperator.of(test.getStart().getText());
+        Token token = test.sum().getStart();
+        Expr right = visit(test.sum());
+        if (left instanceof Expr.Field(String field) && right instanceof Expr.Literal literal) {
+            if (literal.value() == null) {
+                notes.doubt(
+                        token,
+                        true,
+                        "makes the comparison null, so it is never true",
+                        "Write FIELD is null, or FIELD is not null.");
+            } else {
+                notes.checkTimeComparison(field, String.valueOf(literal.value()), token);
+            }
+            if (literal.value() instanceof String text && text.contains("*")) {
+                notes.doubt(
+                        token,
+                        operator == ComparisonOperator.NOT_EQUAL,
+                        "has an asterisk, which is not a wildcard in an expression",
+                        "Use like with %, as in host like \"web-%\".");
+            }
+        } else if (right instanceof Expr.Field
+                && token.getType() == PipelineLexer.QUOTED_NAME
+                && left instanceof Expr.Field) {
+            notes.doubt(
+                    token,
+                    false,
+                    "is a field name, because it is in single quotes",
+                    "Put text in double quotes.");
+        } else if (left instanceof Expr.Literal(String _) && right instanceof Expr.Literal) {
+            notes.doubt(
+                    test.getParent().getStart(),
+                    true,
+                    "is text, because it is in double quotes",
+                    "In an expression, put a field name in single quotes.");
+        }
+        return new Expr.Compare(left, operator, right);
+    }
+
+    private Expr like(Expr value, LikeTestContext test) {
+        Expr pattern = visit(test.sum());
+        if (pattern instanceof Expr.Literal(String text) && text.contains("*")) {
+            notes.doubt(
+                    test.sum().getStart(),
+                    test.NOT() != null,
+                    "has an asterisk, which is not a wildcard in like",
+                    "Use % for any text.");
+        }
+        return new Expr.Like(value, pattern);
     }
 
     private static Expr negateIf(@Nullable TerminalNode not, Expr condition) {
@@ -140,7 +214,28 @@ final class ExprBuilder extends PipelineParserBaseVisitor<Expr> {
             }
             RegexValidator.compile(regex, pattern);
         }
+        if (function == ScalarFunction.STRFTIME)
+            checkTimeFormat(arguments.get(1), call.expression(1).getStart());
         return new Expr.Call(function, arguments);
+    }
+
+    /** Checks each literal that the expression can return. Other formats are checked per row. */
+    private void checkTimeFormat(Expr format, Token token) {
+        switch (format) {
+            case Expr.Literal(String text) -> {
+                int unknown = TimeFormat.indexOfUnknownDirective(text);
+                if (unknown >= 0) throw TimeFormat.unknownDirective(text, unknown, token);
+                if (!TimeFormat.isInFirstVersion(text)) notes.requireSecondVersion();
+            }
+            case Expr.Literal _ -> {}
+            case Expr.Call(var function, var arguments) when function == ScalarFunction.IF ->
+                    arguments.subList(1, 3).forEach(each -> checkTimeFormat(each, token));
+            case Expr.Call(var function, var arguments) when function == ScalarFunction.CASE -> {
+                for (int i = 1; i < arguments.size(); i += 2)
+                    checkTimeFormat(arguments.get(i), token);
+            }
+            default -> notes.requireSecondVersion();
+        }
     }
 
     @Override

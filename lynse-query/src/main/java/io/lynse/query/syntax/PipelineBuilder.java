@@ -15,16 +15,17 @@ import io.lynse.query.syntax.PipelineParser.FillnullCommandContext;
 import io.lynse.query.syntax.PipelineParser.GroupsContext;
 import io.lynse.query.syntax.PipelineParser.LimitCommandContext;
 import io.lynse.query.syntax.PipelineParser.ParseCommandContext;
+import io.lynse.query.syntax.PipelineParser.PlainFieldContext;
 import io.lynse.query.syntax.PipelineParser.QueryContext;
 import io.lynse.query.syntax.PipelineParser.RenameCommandContext;
 import io.lynse.query.syntax.PipelineParser.RexCommandContext;
 import io.lynse.query.syntax.PipelineParser.SearchCommandContext;
+import io.lynse.query.syntax.PipelineParser.SearchContext;
 import io.lynse.query.syntax.PipelineParser.SortCommandContext;
 import io.lynse.query.syntax.PipelineParser.StatsCommandContext;
 import io.lynse.query.syntax.PipelineParser.TableCommandContext;
 import io.lynse.query.syntax.PipelineParser.TimechartCommandContext;
 import io.lynse.query.syntax.PipelineParser.TopCommandContext;
-import io.lynse.query.syntax.PipelineParser.ValuesContext;
 import io.lynse.query.syntax.PipelineParser.WhereCommandContext;
 
 import org.antlr.v4.runtime.ParserRuleContext;
@@ -46,19 +47,31 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
     private static final Map<String, Stage.Parse.Format> FORMATS =
             Tokens.byName(Stage.Parse.Format.values());
 
-    private final SearchBuilder searches = new SearchBuilder();
-    private final ExprBuilder expressions = new ExprBuilder();
+    private final QueryNotes notes;
+    private final ExprBuilder expressions;
+    private final List<Stage> stages = new ArrayList<>();
+    private @Nullable SearchCondition firstSearch;
 
-    private PipelineBuilder() {}
+    private PipelineBuilder(QueryNotes notes) {
+        this.notes = notes;
+        expressions = new ExprBuilder(notes);
+    }
 
-    static Pipeline build(QueryContext query) {
-        var builder = new PipelineBuilder();
-        var stages = new ArrayList<Stage>();
-        if (query.search() != null)
-            stages.add(new Stage.Search(builder.searches.visit(query.search())));
+    static Pipeline build(QueryContext query, QueryNotes notes) {
+        return new PipelineBuilder(notes).pipeline(query);
+    }
+
+    private Pipeline pipeline(QueryContext query) {
+        var sources = new SourceBuilder(notes);
+        if (query.values() != null) sources.addList(query.values()).forEach(this::add);
+        if (query.search() != null) addSearch(query.search());
         for (CommandContext command : query.command()) {
-            if (command instanceof RenameCommandContext rename) stages.addAll(renames(rename));
-            else stages.add(builder.visit(command));
+            requireComputedColumns(command);
+            switch (command) {
+                case RenameCommandContext rename -> renames(rename).forEach(this::add);
+                case SearchCommandContext search -> addSearch(search.search());
+                default -> add(visit(command));
+            }
             if (stages.size() > STAGES_MAX) {
                 throw SyntaxErrors.tooLarge(
                         command.getStart(),
@@ -66,17 +79,54 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
                         "Combine commands. One eval can assign several fields.");
             }
         }
-        return new Pipeline(query.values() == null ? List.of() : sources(query.values()), stages);
+        if (query.values() == null && firstSearch != null) sources.addTested(firstSearch);
+        return notes.toPipeline(sources.names(), stages);
     }
 
-    private static List<String> sources(ValuesContext values) {
-        List<String> sources = SearchBuilder.values(values);
-        if (sources.isEmpty() || sources.contains(""))
-            throw SyntaxErrors.invalid(values.getStart(), "a source is empty", "Name a stream.");
-        return sources.stream().distinct().toList();
+    private void add(Stage stage) {
+        stages.add(stage);
+        notes.passed(stage);
+    }
+
+    private void addSearch(SearchContext search) {
+        var builder = new SearchBuilder(notes);
+        SearchCondition condition = builder.visit(search);
+        if (stages.isEmpty()) firstSearch = condition;
+        builder.stages(condition).forEach(this::add);
+    }
+
+    /** Rejects a call in place of a field, unless an earlier command has a column of that name. */
+    private void requireComputedColumns(ParserRuleContext rule) {
+        if (rule instanceof AliasContext || rule instanceof SearchContext) return;
+        if (rule instanceof PlainFieldContext field
+                && field.OPEN() != null
+                && !notes.isCreated(field.getText())) {
+            throw SyntaxErrors.invalid(
+                    field.getStart(),
+                    SyntaxErrors.quote(field.getText()) + " is not a column of an earlier command",
+                    "A function cannot be called here. Compute the value first, as in stats avg(x)"
+                            + " as mean by f | sort -mean, or with eval. If a stored field has this"
+                            + " name, put it in single quotes.");
+        }
+        rule.getRuleContexts(ParserRuleContext.class).forEach(this::requireComputedColumns);
+    }
+
+    /** Rejects what Splunk reads as a pattern. A name in single quotes is always literal. */
+    private static void requireNoWildcards(ParserRuleContext rule) {
+        Token token = rule.getStart();
+        if (rule instanceof PlainFieldContext
+                && token.getType() == PipelineLexer.STRING
+                && token.getText().contains("*")) {
+            throw SyntaxErrors.invalid(
+                    token,
+                    "wildcards in field names are not supported",
+                    "List each field. If the asterisk is part of the name, use single quotes.");
+        }
+        rule.getRuleContexts(ParserRuleContext.class).forEach(PipelineBuilder::requireNoWildcards);
     }
 
     private static List<Stage.Rename> renames(RenameCommandContext command) {
+        requireNoWildcards(command);
         var renames = new ArrayList<Stage.Rename>();
         List<FieldContext> fields = command.field();
         List<AliasContext> aliases = command.alias();
@@ -86,13 +136,8 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
     }
 
     @Override
-    public Stage visitSearchCommand(SearchCommandContext command) {
-        return new Stage.Search(searches.visit(command.search()));
-    }
-
-    @Override
     public Stage visitWhereCommand(WhereCommandContext command) {
-        return new Stage.Where(expressions.visit(command.expression()));
+        return new Stage.Where(expressions.condition(command.expression()));
     }
 
     @Override
@@ -127,8 +172,11 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
                 by);
     }
 
-    private static List<AggregateCall> aggregates(AggregatesContext list, List<String> keys) {
-        List<AggregateCall> calls = list.aggregate().stream().map(AggregateBuilder::build).toList();
+    private List<AggregateCall> aggregates(AggregatesContext list, List<String> keys) {
+        List<AggregateCall> calls =
+                list.aggregate().stream()
+                        .map(each -> AggregateBuilder.build(each, expressions))
+                        .toList();
         requireDistinct(
                 list.getStart(),
                 Stream.concat(keys.stream(), calls.stream().map(AggregateCall::name)));
@@ -181,16 +229,23 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
 
     @Override
     public Stage visitDedupCommand(DedupCommandContext command) {
+        for (PlainFieldContext field : command.fields().plainField()) {
+            if (!field.getText().equalsIgnoreCase("sortby")) continue;
+            throw SyntaxErrors.invalid(
+                    field.getStart(), "sortby is not supported", CommandAdvice.SORT_FIRST.strip());
+        }
         return new Stage.Dedup(fields(command.fields()));
     }
 
     @Override
     public Stage visitTableCommand(TableCommandContext command) {
+        requireNoWildcards(command);
         return new Stage.Table(fields(command.fields()));
     }
 
     @Override
     public Stage visitFieldsCommand(FieldsCommandContext command) {
+        requireNoWildcards(command);
         return new Stage.Fields(command.MINUS() != null, fields(command.fields()));
     }
 

@@ -2,18 +2,13 @@ package io.lynse.query.syntax;
 
 import io.lynse.query.api.QueryException;
 
-import org.antlr.v4.runtime.CharStreams;
-import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.ParserRuleContext;
-import org.antlr.v4.runtime.Token;
 import org.antlr.v4.runtime.atn.PredictionMode;
 import org.antlr.v4.runtime.tree.ErrorNode;
 import org.antlr.v4.runtime.tree.ParseTreeListener;
 import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
-
-import java.util.Locale;
 
 /** Parses the text of a log query. */
 public final class QueryParser {
@@ -59,35 +54,16 @@ public final class QueryParser {
                             + ".",
                     "Shorten the query, or split it into several queries.");
         }
-        var tokens = new CommonTokenStream(new PipelineLexer(CharStreams.fromString(text)));
-        markLeadingKeyword(tokens);
+        var notes = new QueryNotes();
+        var tokens = new CommonTokenStream(new KeywordLexer(text, notes));
+        tokens.fill();
+        ForeignSyntax.check(tokens.getTokens(), notes);
         var parser = new PipelineParser(tokens);
         parser.getInterpreter().setPredictionMode(PredictionMode.SLL);
         parser.removeErrorListeners();
         parser.addErrorListener(new SyntaxErrors());
         parser.addParseListener(new NestingLimit());
-        return PipelineBuilder.build(parser.query());
-    }
-
-    /** Recognizes the words that are keywords only at the start, and ordinary words elsewhere. */
-    private static void markLeadingKeyword(CommonTokenStream tokens) {
-        if (!(tokens.LT(1) instanceof CommonToken first) || first.getType() != PipelineLexer.WORD)
-            return;
-        Token next = tokens.LT(2);
-        boolean isField =
-                next.getType() == PipelineLexer.COMPARISON
-                        || next.getType() == PipelineLexer.IN_OPEN;
-        boolean isLast = next.getType() == Token.EOF || next.getType() == PipelineLexer.PIPE;
-        first.setType(
-                switch (first.getText().toLowerCase(Locale.ROOT)) {
-                    case "from" -> isField ? PipelineLexer.WORD : PipelineLexer.FROM;
-                    case "index" ->
-                            next.getText().matches("==?")
-                                    ? PipelineLexer.INDEX
-                                    : PipelineLexer.WORD;
-                    case "search" -> isField || isLast ? PipelineLexer.WORD : PipelineLexer.SEARCH;
-                    default -> PipelineLexer.WORD;
-                });
+        return PipelineBuilder.build(parser.query(), notes);
     }
 
     /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */

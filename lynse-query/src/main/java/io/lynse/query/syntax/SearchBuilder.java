@@ -1,5 +1,8 @@
 package io.lynse.query.syntax;
 
+import com.google.re2j.Pattern;
+
+import io.lynse.query.event.LogEvent;
 import io.lynse.query.syntax.PipelineParser.AlternativesContext;
 import io.lynse.query.syntax.PipelineParser.FieldTermContext;
 import io.lynse.query.syntax.PipelineParser.GroupedTermContext;
@@ -11,17 +14,121 @@ import io.lynse.query.syntax.PipelineParser.TokenTermContext;
 import io.lynse.query.syntax.PipelineParser.ValueContext;
 import io.lynse.query.syntax.PipelineParser.ValuesContext;
 
+import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.Token;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Converts the parse tree of a search to a {@link SearchCondition}. */
+/**
+ * Converts the parse tree of one search to stages.
+ *
+ * <p>{@code LIKE} and {@code CASE()} are expressions. In the {@link SearchCondition}, each is a
+ * test of a temporary field. If the whole search requires the test, it becomes a {@code where}.
+ * Under {@code OR} or {@code NOT}, an {@code eval} sets the field, and a later stage removes it.
+ */
 final class SearchBuilder extends PipelineParserBaseVisitor<SearchCondition> {
+    private static final String TEMPORARY_PREFIX = "\0test";
+    private static final SearchCondition ALWAYS = new SearchCondition.All(List.of());
+
+    /** After {@code latest=}, these are values of a stored field. */
+    private static final Set<String> NOT_TIMES = Set.of("true", "false", "*");
+
+    private final QueryNotes notes;
+    private final Map<String, Expr> expressions = new LinkedHashMap<>();
+
+    SearchBuilder(QueryNotes notes) {
+        this.notes = notes;
+    }
+
+    /** Returns the stages for the result of {@link #visit}. A time range alone needs none. */
+    List<Stage> stages(SearchCondition condition) {
+        if (expressions.isEmpty())
+            return condition.equals(ALWAYS) ? List.of() : List.of(new Stage.Search(condition));
+        var plain = new ArrayList<SearchCondition>();
+        var required = new ArrayList<Expr>();
+        var mixed = new ArrayList<SearchCondition>();
+        for (SearchCondition term : conjuncts(condition).toList()) {
+            if (term instanceof SearchCondition.FieldTest test
+                    && expressions.containsKey(test.field()))
+                required.add(expressions.remove(test.field()));
+            else (hasExpression(term) ? mixed : plain).add(term);
+        }
+        var stages = new ArrayList<Stage>();
+        if (!plain.isEmpty()) stages.add(new Stage.Search(all(plain)));
+        if (!required.isEmpty()) stages.add(new Stage.Where(new Expr.And(List.copyOf(required))));
+        if (mixed.isEmpty()) return stages;
+        stages.add(
+                new Stage.Eval(
+                        expressions.entrySet().stream()
+                                .map(each -> marker(each.getKey(), each.getValue()))
+                                .toList()));
+        stages.add(new Stage.Search(all(mixed)));
+        stages.add(new Stage.Fields(true, List.copyOf(expressions.keySet())));
+        return stages;
+    }
+
+    /** The value is empty, so that no word of the search is found in it. */
+    private static Stage.Assignment marker(String field, Expr test) {
+        return new Stage.Assignment(
+                field, new Expr.Call(ScalarFunction.CASE, List.of(test, new Expr.Literal(""))));
+    }
+
+    /** Returns whether the stage leaves the rows that it keeps unchanged for later commands. */
+    static boolean isPartOfFilter(Stage stage) {
+        return switch (stage) {
+            case Stage.Eval eval ->
+                    eval.assignments().getFirst().field().startsWith(TEMPORARY_PREFIX);
+            case Stage.Fields fields -> fields.fields().getFirst().startsWith(TEMPORARY_PREFIX);
+            default -> stage instanceof Stage.Filtering;
+        };
+    }
+
+    private static Stream<SearchCondition> conjuncts(SearchCondition condition) {
+        return condition instanceof SearchCondition.All(var operands)
+                ? operands.stream().flatMap(SearchBuilder::conjuncts)
+                : Stream.of(condition);
+    }
+
+    private boolean hasExpression(SearchCondition condition) {
+        return switch (condition) {
+            case SearchCondition.All(var operands) ->
+                    operands.stream().anyMatch(this::hasExpression);
+            case SearchCondition.Any(var operands) ->
+                    operands.stream().anyMatch(this::hasExpression);
+            case SearchCondition.Not(var operand) -> hasExpression(operand);
+            case SearchCondition.FieldTest test -> expressions.containsKey(test.field());
+            default -> false;
+        };
+    }
+
+    private SearchCondition isTrue(Expr expression) {
+        notes.requireSecondVersion();
+        String field = TEMPORARY_PREFIX + expressions.size();
+        expressions.put(field, expression);
+        return new SearchCondition.FieldTest(field, ComparisonOperator.EQUAL, "*");
+    }
+
+    private static SearchCondition all(List<SearchCondition> operands) {
+        return operands.size() == 1
+                ? operands.getFirst()
+                : new SearchCondition.All(List.copyOf(operands));
+    }
+
     @Override
     public SearchCondition visitSearch(SearchContext search) {
-        List<SearchCondition> operands = search.alternatives().stream().map(this::visit).toList();
-        return operands.size() == 1 ? operands.getFirst() : new SearchCondition.All(operands);
+        return all(
+                search.alternatives().stream()
+                        .map(this::visit)
+                        .filter(each -> !each.equals(ALWAYS))
+                        .toList());
     }
 
     @Override
@@ -32,15 +139,125 @@ final class SearchBuilder extends PipelineParserBaseVisitor<SearchCondition> {
 
     @Override
     public SearchCondition visitFieldTerm(FieldTermContext term) {
-        return new SearchCondition.FieldTest(
-                Tokens.fieldName(term.name),
-                ComparisonOperator.of(term.COMPARISON().getText()),
-                Tokens.text(term.value().getStart()));
+        String field = Tokens.fieldName(term.name);
+        String symbol = Tokens.lowerCase(term.COMPARISON().getSymbol());
+        Token token = term.value().getStart();
+        if (token instanceof KeywordLexer.CaseSensitiveValue)
+            return caseSensitive(field, symbol, token);
+        String value = Tokens.text(token);
+        if (symbol.endsWith("like")) return like(field, symbol.startsWith("not"), value);
+        var operator = ComparisonOperator.of(symbol);
+        if (operator == ComparisonOperator.EQUAL && isTimeBound(term.name, value))
+            return timeBound(term, value);
+        if (token.getType() == PipelineLexer.WORD && value.contains("()")) {
+            throw SyntaxErrors.invalid(
+                    token,
+                    "now() is a value only for earliest and latest",
+                    "Write the time range as earliest=-1h latest=now.");
+        }
+        boolean isEquality = isEquality(operator);
+        if (!isEquality || !value.contains("*")) notes.checkTimeComparison(field, value, token);
+        if (isEquality
+                && field.equals(LogEvent.INDEX)
+                && token.getType() == PipelineLexer.WORD
+                && value.contains(",")) {
+            // This is the same list as in a leading "index=a,b".
+            notes.requireSecondVersion();
+            var list = new SearchCondition.FieldIn(field, List.of(value.split(",", -1)));
+            return operator == ComparisonOperator.EQUAL ? list : new SearchCondition.Not(list);
+        }
+        return new SearchCondition.FieldTest(field, operator, value);
+    }
+
+    private static boolean isEquality(ComparisonOperator operator) {
+        return operator == ComparisonOperator.EQUAL || operator == ComparisonOperator.NOT_EQUAL;
+    }
+
+    private boolean isTimeBound(Token name, String value) {
+        // The text of a quoted name includes the quotes.
+        String keyword = Tokens.lowerCase(name);
+        return (keyword.equals("earliest") || keyword.equals("latest"))
+                && !notes.isCreated(name.getText())
+                && !NOT_TIMES.contains(value);
+    }
+
+    private SearchCondition timeBound(FieldTermContext term, String value) {
+        String name = term.name.getText();
+        String alternative = " To test a field of this name, quote it: \"" + name + "\"=VALUE";
+        if (!notes.onlyFiltered() || !isRequired(term)) {
+            throw SyntaxErrors.invalid(
+                    term.name,
+                    name
+                            + " sets the time range of the whole query, so it cannot be under OR or"
+                            + " NOT, or follow a command other than search and where",
+                    "Move it to the first search, or compare the time, as in"
+                            + " _time>=\"2025-01-15T08:00:00Z\"."
+                            + alternative);
+        }
+        notes.addTimeBound(
+                name.equalsIgnoreCase("earliest"),
+                TimeExpression.parse(value, term.value().getStart(), alternative),
+                term.name);
+        return ALWAYS;
+    }
+
+    private static boolean isRequired(ParserRuleContext term) {
+        for (ParserRuleContext rule = term; rule != null; rule = rule.getParent()) {
+            if (rule instanceof NegatedTermContext
+                    || (rule instanceof AlternativesContext && rule.getChildCount() > 1))
+                return false;
+        }
+        return true;
+    }
+
+    private SearchCondition caseSensitive(String field, String symbol, Token value) {
+        if (!symbol.matches("[=!]?=")) {
+            throw SyntaxErrors.invalid(
+                    value,
+                    "CASE() can follow only = and !=",
+                    "Remove it, or use the where command, which does not ignore case.");
+        }
+        Expr test = matches(field, "^", value, "$");
+        return isTrue(symbol.equals("!=") ? new Expr.Not(test) : test);
+    }
+
+    private SearchCondition caseSensitiveText(Token token) {
+        // The search that ignores case is much faster, and leaves few lines for the exact test.
+        var candidates = new SearchCondition.Text(Tokens.text(token));
+        return all(List.of(candidates, isTrue(matches(LogEvent.RAW, "", token, ""))));
+    }
+
+    private static Expr matches(String field, String prefix, Token pattern, String suffix) {
+        String regex =
+                Arrays.stream(Tokens.text(pattern).split("\\*", -1))
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining(".*", "(?s)" + prefix, suffix));
+        RegexValidator.compile(regex, pattern);
+        return new Expr.Call(
+                ScalarFunction.MATCH, List.of(new Expr.Field(field), new Expr.Literal(regex)));
+    }
+
+    private SearchCondition like(String field, boolean isNegated, String pattern) {
+        if (!pattern.contains("_") && !pattern.contains("*")) {
+            var operator = isNegated ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL;
+            return new SearchCondition.FieldTest(field, operator, pattern.replace('%', '*'));
+        }
+        // The asterisk is a wildcard everywhere in a search.
+        var like =
+                new Expr.Like(
+                        new Expr.Call(ScalarFunction.LOWER, List.of(new Expr.Field(field))),
+                        new Expr.Literal(pattern.replace('*', '%').toLowerCase(Locale.ROOT)));
+        var hasValue = new SearchCondition.FieldTest(field, ComparisonOperator.EQUAL, "*");
+        return all(List.of(hasValue, isTrue(isNegated ? new Expr.Not(like) : like)));
     }
 
     @Override
     public SearchCondition visitListTerm(ListTermContext term) {
-        return new SearchCondition.FieldIn(Tokens.fieldName(term.name), values(term.values()));
+        String field = Tokens.fieldName(term.name);
+        var list = new SearchCondition.FieldIn(field, values(term.values()));
+        if (!Tokens.lowerCase(term.IN_OPEN().getSymbol()).startsWith("not")) return list;
+        var hasValue = new SearchCondition.FieldTest(field, ComparisonOperator.EQUAL, "*");
+        return all(List.of(hasValue, new SearchCondition.Not(list)));
     }
 
     @Override
@@ -68,10 +285,12 @@ final class SearchBuilder extends PipelineParserBaseVisitor<SearchCondition> {
 
     @Override
     public SearchCondition visitTextTerm(TextTermContext term) {
-        return new SearchCondition.Text(Tokens.text(term.getStart()));
+        Token token = term.getStart();
+        if (token instanceof KeywordLexer.CaseSensitiveValue) return caseSensitiveText(token);
+        return new SearchCondition.Text(Tokens.text(token));
     }
 
-    static List<String> values(ValuesContext list) {
+    private static List<String> values(ValuesContext list) {
         var values = new ArrayList<String>();
         for (ValueContext value : list.value()) {
             if (value.STRING() != null) values.add(Tokens.text(value.getStart()));

@@ -1,5 +1,7 @@
 package io.lynse.query.syntax;
 
+import com.google.re2j.Pattern;
+
 import java.util.List;
 import java.util.Locale;
 
@@ -9,6 +11,22 @@ public sealed interface Stage {
     default String command() {
         if (this instanceof Top top && top.rare()) return "rare";
         return getClass().getSimpleName().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the fields that the command sets, except those whose names depend on the data. */
+    default List<String> createdFields() {
+        return switch (this) {
+            case Eval eval -> eval.assignments().stream().map(Assignment::field).toList();
+            case Bin bin -> List.of(bin.target());
+            case Rename rename -> List.of(rename.to());
+            case FillNull fill -> fill.fields();
+            case Rex rex -> List.copyOf(Pattern.compile(rex.regex()).namedGroups().keySet());
+            case Stats stats -> stats.aggregates().stream().map(AggregateCall::name).toList();
+            case Timechart chart -> chart.aggregates().stream().map(AggregateCall::name).toList();
+            case Top _ -> List.of("count", "percent");
+            case Filtering _, Table _, Fields _, Parse _, Sort _, Head _, Tail _, Dedup _ ->
+                    List.of();
+        };
     }
 
     /** A command whose output for a row does not depend on other rows. */

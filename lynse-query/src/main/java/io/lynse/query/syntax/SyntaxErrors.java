@@ -75,14 +75,16 @@ final class SyntaxErrors extends BaseErrorListener {
     private static String suggest(TokenStream tokens, Token offending) {
         for (int i = offending.getTokenIndex() - 1; i >= 0; i--) {
             if (tokens.get(i).getType() != PipelineLexer.PIPE) continue;
-            String example = EXAMPLES.get(tokens.get(i + 1).getText().toLowerCase(Locale.ROOT));
-            return example == null
-                    ? "A command must follow |. " + Suggestions.list(EXAMPLES.keySet())
-                    : "Example: " + example;
+            String command = Tokens.lowerCase(tokens.get(i + 1));
+            String example = EXAMPLES.get(command);
+            if (example == null && Tokens.textFrom(tokens.get(i)).matches("(?s)\\|[|=~].*"))
+                return "The operators ||, |= and |~ are not supported. Write a OR b, a \"text\", or"
+                        + " | where match(_raw, \"REGEX\").";
+            if (example == null)
+                return "A command must follow |. " + Suggestions.list(EXAMPLES.keySet());
+            Token previous = tokens.get(offending.getTokenIndex() - 1);
+            return CommandAdvice.forError(command, previous, offending) + "Example: " + example;
         }
-        if (tokens.get(0).getType() == PipelineLexer.INDEX
-                && offending.getText().equalsIgnoreCase("index"))
-            return "To read several streams, list them: from app, web";
         return "Put special characters and keywords in double quotes."
                 + " Example: from app, web \"a=(b)\" level=error | head 5";
     }
@@ -119,7 +121,7 @@ final class SyntaxErrors extends BaseErrorListener {
                 suggestion);
     }
 
-    private static String at(Token token) {
+    static String at(Token token) {
         return " at position " + (token.getStartIndex() + 1);
     }
 

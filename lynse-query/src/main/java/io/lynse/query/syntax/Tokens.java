@@ -1,6 +1,7 @@
 package io.lynse.query.syntax;
 
 import org.antlr.v4.runtime.Token;
+import org.antlr.v4.runtime.misc.Interval;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.stream.Collectors;
 final class Tokens {
     private static final Pattern ESCAPE = Pattern.compile("\\\\([\"\\\\])");
     private static final Pattern DURATION = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)([a-z]*)");
+
+    private static final int LOOKAHEAD_CHARS_MAX = 256;
 
     private Tokens() {}
 
@@ -51,6 +54,12 @@ final class Tokens {
                     SyntaxErrors.quote(text(token)) + " is not a time in the years 1678 to 2261",
                     "Write the time as \"2025-01-15T08:00:00Z\".");
         }
+    }
+
+    /** Returns a bounded part of the query's text, from the start of a token. */
+    static String textFrom(Token token) {
+        int start = token.getStartIndex();
+        return token.getInputStream().getText(Interval.of(start, start + LOOKAHEAD_CHARS_MAX - 1));
     }
 
     static String lowerCase(Token token) {

@@ -92,7 +92,9 @@ class QueryFailuresTest {
             Deadline deadline = Deadline.after(Duration.ofNanos(2), clock::get);
             shards.a.beforeOpen = clock::incrementAndGet;
             byte[] request =
-                    new ShardRequest.Aggregate(ShardRequest.Scope.of(LogQuery.of("| stats sum(n)")))
+                    new ShardRequest.Aggregate(
+                                    new ShardRequest.Scope(
+                                            "| stats sum(n)", Long.MIN_VALUE, Long.MAX_VALUE))
                             .encode();
 
             assertThatThrownBy(() -> ShardResponse.open(shards.a.execute(request, deadline)))
@@ -132,7 +134,7 @@ class QueryFailuresTest {
         try (var shards = new TwoShards().fill(200)) {
             var page =
                     new ShardRequest.Page(
-                            ShardRequest.Scope.of(LogQuery.of("from main")),
+                            new ShardRequest.Scope("from main", Long.MIN_VALUE, Long.MAX_VALUE),
                             false,
                             new ShardRequest.PageSize(10, 1000),
                             0,

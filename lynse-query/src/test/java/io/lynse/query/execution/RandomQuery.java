@@ -46,12 +46,15 @@ final class RandomQuery {
     /** The columns of the last aggregation, or null if a later command may have changed them. */
     private @Nullable List<String> columns;
 
+    private Pattern streams = Pattern.compile("main");
+
     RandomQuery(Random random) {
         this.random = random;
         generator = new RandomConditions(random, fields);
         sources();
         if (random.nextInt(3) == 0) {
             Generated search = generator.search(random.nextInt(3));
+            widenIfIndexIsTested(search);
             // Parentheses keep a leading test of the index field from being read as the source.
             text.append(' ')
                     .append(
@@ -94,13 +97,18 @@ final class RandomQuery {
                         "from main, m*, none");
         text.append(sources);
         String list = sources.isEmpty() ? "main" : sources.replaceFirst("from |index=", "");
-        Pattern streams = Pattern.compile(list.replace("*", ".*").replace(", ", "|"));
+        streams = Pattern.compile(list.replace("*", ".*").replace(", ", "|"));
         steps.add(
                 table ->
                         table.filter(
                                 row ->
                                         streams.matcher(String.valueOf(row.get("index")))
                                                 .matches()));
+    }
+
+    /** A first search that tests the index selects the streams, if the query names none. */
+    private void widenIfIndexIsTested(Generated search) {
+        if (text.isEmpty() && search.text().contains("index")) streams = Pattern.compile(".*");
     }
 
     private void add(String command, UnaryOperator<NaiveTable> step) {
@@ -119,6 +127,7 @@ final class RandomQuery {
         switch (random.nextInt(22)) {
             case 0 -> {
                 Generated search = generator.search(random.nextInt(3));
+                widenIfIndexIsTested(search);
                 add("search " + search.text(), table -> table.filter(search::holds));
             }
             case 1, 2 -> {

@@ -111,7 +111,7 @@ class CompiledExpressionTest {
         check("_time > \"2025-01-02T04:04:05+01:00\"", true);
         check("_time < \"soon\"", null);
         check("_time - _time", 0L);
-        check("strftime(_time + 60, \"%Y-%m-%d %H:%M:%S %% %q\")", "2025-01-02 03:05:05 % %q");
+        check("strftime(_time + 60, \"%Y-%m-%d %H:%M:%S %%\")", "2025-01-02 03:05:05 %");
         check("strftime(1e300, \"%Y\")", null);
     }
 }

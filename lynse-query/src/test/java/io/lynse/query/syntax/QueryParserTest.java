@@ -36,7 +36,8 @@ class QueryParserTest {
 
     @Test
     void readsSources() {
-        assertThat(QueryParser.parse(" ")).isEqualTo(new Pipeline(List.of(), List.of()));
+        assertThat(QueryParser.parse(" "))
+                .isEqualTo(new Pipeline(List.of(), List.of(), List.of(), List.of(), 1));
         assertThat(QueryParser.parse("| head").sourcesOrDefault()).containsExactly("main");
         assertThat(QueryParser.parse("FROM a,b-1, audit_* x").sources())
                 .containsExactly("a", "b-1", "audit_*");
@@ -88,7 +89,7 @@ class QueryParserTest {
     void readsTheArgumentsOfCommands() {
         assertThat(stage("| rare span by value field"))
                 .isEqualTo(new Stage.Top(true, 10, "span", List.of("value", "field")));
-        assertThat(stage("| sort -avg(x),+top"))
+        assertThat(stage("| stats avg(x) by top | sort -avg(x),+top"))
                 .isEqualTo(
                         new Stage.Sort(
                                 List.of(
@@ -122,7 +123,6 @@ class QueryParserTest {
                 (a
                 a OR
                 a=
-                index=a OR index=b
                 TERM(1.*)
                 | where a)
                 | where a <

@@ -37,7 +37,7 @@ export function noResults({ query, range }, streams) {
     html`
       <div class="stack">
         ${range.from || range.to ? html`<a href=${link('logs', { q: query, from: 'all' })}>Search all time</a>` : nothing}
-        <p>A query without <code>from</code> reads only the stream <code>main</code>. <code>from *</code> reads all streams.</p>
+        <p>A query without <code>from</code> or <code>index=</code> reads only the stream <code>main</code>. <code>from *</code> reads all streams.</p>
         <p class="streams">Streams:${streams.slice(0, STREAMS_SHOWN_MAX).map(streamLink)}${streams.length > STREAMS_SHOWN_MAX ? ' …' : ''}</p>
         ${examples()}
       </div>

@@ -9,7 +9,7 @@ export const ALL_STREAMS = 'from *';
 const EVENT_COMMANDS = ['search', 'where', 'eval', 'rex', 'parse', 'fillnull'];
 const AGGREGATE_COMMANDS = ['stats', 'timechart', 'top', 'rare'];
 const ORDER_COMMANDS = ['sort', 'head', 'tail', ...AGGREGATE_COMMANDS];
-const KEYWORD = /^(and|or|not|in|is|like|null|true|false|as|by|eval)$/i;
+const KEYWORD = /^(and|or|not|in|is|like|null|true|false|as|by|eval|earliest|latest)$/i;
 
 // An apostrophe is an ordinary character in a search, and quotes a field name in other commands.
 const SEARCH_STAGE = /(?:"(?:[^"\\]|\\.)*"|[^|])*/sy;
@@ -109,7 +109,8 @@ export function withFilter(text, { field, value, exclude }) {
   }
   const term = `${exclude ? 'NOT ' : ''}${isPlainName(field) ? field : quote(field)}=${quote(value)}`;
   // A term at the start of a query, or after the word "search" alone, would change the meaning of its neighbor.
-  const extendsSearch = prefix.last.command === 'search' && !/^\s*(search)?$/i.test(prefix.text);
+  // After `FROM app WHERE`, it would be part of an expression.
+  const extendsSearch = prefix.last.command === 'search' && !/^\s*(search)?$/i.test(prefix.text) && !/\bwhere\b/i.test(prefix.last.text);
   return `${prefix.text}${extendsSearch ? ' ' : ' | search '}${term}${rest}`;
 }
 

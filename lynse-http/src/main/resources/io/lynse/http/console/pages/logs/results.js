@@ -1,6 +1,7 @@
 import { html, nothing, render } from '../../vendor/lit-html.js';
 import { TimeChart } from '../../lib/chart.js';
 import { formatCount, formatDuration } from '../../lib/format.js';
+import { link } from '../../lib/route.js';
 import { errorState, loadingState } from '../../lib/states.js';
 import { chartColumns } from './chart-data.js';
 import { EventTable } from './event-table.js';
@@ -57,7 +58,7 @@ export class Results {
         result.rows.length === 0
           ? noResults(search, await fetchStreamNames(search.signal))
           : this.#content(search, result, asChart, limit);
-      render(html`${accuracy(result.meta)}${content}`, this.element);
+      render(html`${accuracy(result.meta)}${hints(result.meta, search)}${content}`, this.element);
     } catch (error) {
       if (search.signal.aborted) return undefined;
       render(errorState(error, this.#onRetry), this.element);
@@ -127,6 +128,18 @@ function columnTable(result, query) {
       </tbody>
     </table>
   `;
+}
+
+/**
+ * @param {import('./rows.js').Meta} meta
+ * @param {Search} search
+ */
+function hints(meta, { query, range }) {
+  const allTime = range.from || range.to ? html`<a href=${link('logs', { q: query, from: 'all' })}>Use only the query's range</a>` : nothing;
+  return (meta.hints ?? []).map(
+    ({ code, message, suggestion }) =>
+      html`<p class="notice warning query-hint" role="status">${message} ${suggestion} ${code === 'TIME_RANGE' ? allTime : nothing}</p>`,
+  );
 }
 
 /** @param {import('./rows.js').Meta} meta */

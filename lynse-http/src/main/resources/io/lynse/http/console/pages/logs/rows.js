@@ -3,7 +3,8 @@ import { toJson } from '../../lib/json.js';
 import { localTime } from './time-range.js';
 
 /** @typedef {Record<string, unknown>} Row */
-/** @typedef {{took_ms: number, approximate?: boolean, partial?: boolean, shards_failed?: number, shards_total?: number}} Meta */
+/** @typedef {{code: string, message: string, suggestion: string}} Hint */
+/** @typedef {{took_ms: number, hints?: Hint[], approximate?: boolean, partial?: boolean, shards_failed?: number, shards_total?: number}} Meta */
 /**
  * @typedef {object} Result
  * @property {'events' | 'aggregate' | 'timechart'} type
