@@ -18,21 +18,30 @@ public final class AccessPolicy {
 
     private static final Map<String, Access> ROUTES = routes();
 
-    private static final String ELASTICSEARCH = "(/api/v1/es)?";
+    private static final String ELASTICSEARCH = "(" + ElasticsearchPaths.PREFIX + ")?";
     private static final String SETUP_OBJECT =
             "/(_index_template|_component_template|_template|_cat/templates|_alias|_data_stream"
                     + "|_ilm/policy|_ingest/pipeline)(/[^/]+)?/?";
     private static final String HANDSHAKE =
-            "/(_license|_xpack|_cluster/health|_cat/health|_nodes(/http|/_all/http)?)/?";
+            "/(_license|_xpack|_cluster/health(/[\\w*-][\\w.*-]*)?|_cat/health|_nodes(/http|/_all/http)?)/?";
+
+    private static final String HEC = "/services/collector(/|/ack|/(event|raw)(/1\\.0)?)?";
 
     /** The routes with a variable part, for requests that have no entry in {@link #ROUTES}. */
     private static final List<Rule> RULES =
             List.of(
-                    new Rule(
-                            Access.WRITE,
-                            "(POST|OPTIONS) /services/collector(/|/ack|/(event|raw)(/1\\.0)?)?"),
-                    new Rule(Access.WRITE, "(POST|PUT) " + ELASTICSEARCH + "(/[^/]+)?/_bulk/?"),
-                    new Rule(Access.WRITE, "PUT " + ELASTICSEARCH + SETUP_OBJECT),
+                    new Rule(Access.WRITE, "POST " + HEC),
+                    // Docker's logging driver tests the connection without its token.
+                    new Rule(Access.PUBLIC, "OPTIONS " + HEC),
+                    elasticsearchWrite("POST|PUT", ElasticsearchPaths.BULK),
+                    elasticsearchWrite("POST|PUT", ElasticsearchPaths.DOCUMENT),
+                    elasticsearchWrite("POST|PUT", ElasticsearchPaths.NEW_DOCUMENT),
+                    elasticsearchWrite("POST|PUT", ElasticsearchPaths.TYPED_BULK),
+                    elasticsearchWrite("POST|PUT", ElasticsearchPaths.TYPED_DOCUMENT),
+                    elasticsearchWrite("POST|PUT", ElasticsearchPaths.INDEX_SETUP),
+                    elasticsearchWrite("POST|GET|HEAD", ElasticsearchPaths.REFRESH),
+                    elasticsearchWrite("PUT", ElasticsearchPaths.CREATE_INDEX),
+                    new Rule(Access.WRITE, "(POST|PUT) " + ELASTICSEARCH + SETUP_OBJECT),
                     new Rule(Access.ANY, "(GET|HEAD) " + ELASTICSEARCH + SETUP_OBJECT),
                     new Rule(Access.ANY, "(GET|HEAD) " + ELASTICSEARCH + HANDSHAKE),
                     new Rule(Access.ANY, "(GET|HEAD) /api/v1/es/?"),
@@ -53,17 +62,15 @@ public final class AccessPolicy {
 
     private AccessPolicy() {}
 
+    private static Rule elasticsearchWrite(String methods, String path) {
+        return new Rule(Access.WRITE, "(" + methods + ") " + ELASTICSEARCH + path + "/?");
+    }
+
     private static Map<String, Access> routes() {
         var routes = new HashMap<String, Access>();
+        add(routes, Access.PUBLIC, "GET", "/services/collector/health /services/collector/health/1.0");
         // The Python client calls these to connect, open a collection, generate ids and close.
-        add(
-                routes,
-                Access.ANY,
-                "GET",
-                """
-                /list_databases /openapi.json /services/collector/health
-                /services/collector/health/1.0
-                """);
+        add(routes, Access.ANY, "GET", "/list_databases /openapi.json");
         add(
                 routes,
                 Access.ANY,
@@ -137,6 +144,13 @@ public final class AccessPolicy {
      */
     public static Access required(String method, String path) {
         return entry(method, path).orElse(Access.ADMIN);
+    }
+
+    /** Returns whether the path is a GET or POST route without a variable part. */
+    public static boolean isFixedRoute(String path) {
+        return PUBLIC_PATHS.contains(path)
+                || ROUTES.containsKey("GET " + path)
+                || ROUTES.containsKey("POST " + path);
     }
 
     /** Returns the access of the route's entry, or empty if the route has no entry. */

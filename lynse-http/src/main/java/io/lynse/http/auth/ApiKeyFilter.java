@@ -24,15 +24,10 @@ import java.util.Optional;
 
 /**
  * Authenticates a request, applies the {@link AccessPolicy} and writes the {@link AuditLog}. The
- * key is a bearer token or the HTTP Basic password. The Splunk HEC routes also accept {@code
+ * key is a bearer token, the HTTP Basic password, or an Elasticsearch {@code ApiKey}. The Splunk HEC routes also accept {@code
  * Authorization: Splunk KEY}.
  */
 public final class ApiKeyFilter implements Filter {
-
-    private static final String BEARER = "Bearer ";
-    private static final String BASIC = "Basic ";
-    private static final String SPLUNK = "Splunk ";
-    private static final String HEC_PATH = "/services/collector";
 
     private static final LogError AUTH_REQUIRED =
             new LogError(
@@ -150,29 +145,11 @@ public final class ApiKeyFilter implements Filter {
     private KeyGrant authenticate(String path, @Nullable String authorization) {
         if (keys.own() == null) return KeyGrant.OPEN_SERVER;
         if (authorization == null) return KeyGrant.NO_KEY;
-        String key = presentedKey(path, authorization);
-        if (key == null) return KeyGrant.WRONG_KEY;
-        if (keys.accepts(key)) return KeyGrant.PROCESS_KEY;
-        KeyGrant named = file == null ? null : file.find(key);
-        return named == null ? KeyGrant.WRONG_KEY : named;
-    }
-
-    private static @Nullable String presentedKey(String path, String authorization) {
-        if (authorization.startsWith(SPLUNK) && path.startsWith(HEC_PATH)) {
-            return authorization.substring(SPLUNK.length());
+        for (String key : PresentedKeys.candidates(path, authorization)) {
+            if (keys.accepts(key)) return KeyGrant.PROCESS_KEY;
+            KeyGrant named = file == null ? null : file.find(key);
+            if (named != null) return named;
         }
-        if (authorization.startsWith(BEARER)) return authorization.substring(BEARER.length());
-        if (!authorization.startsWith(BASIC)) return null;
-        try {
-            String credentials =
-                    new String(
-                            Base64.getDecoder()
-                                    .decode(authorization.substring(BASIC.length()).strip()),
-                            StandardCharsets.UTF_8);
-            int colon = credentials.indexOf(':');
-            return colon < 0 ? null : credentials.substring(colon + 1);
-        } catch (IllegalArgumentException notBase64) {
-            return null;
-        }
+        return KeyGrant.WRONG_KEY;
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.http.ingest;
 
+import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.extract.EpochTimes;
@@ -19,6 +20,19 @@ public final class EventItems {
     private final IngestRequest request;
     private final EventOrigin defaults;
     private final LogEvent overrides = new LogEvent();
+    private int count;
+    private @Nullable Refusal firstRefusal;
+
+    /** A refused item, and its position in the body, counted from 0. */
+    public record Refusal(int position, Cause cause) {}
+
+    /** The causes of a refusal that HEC distinguishes. */
+    public enum Cause {
+        MISSING_EVENT,
+        BLANK_EVENT,
+        INVALID_INDEX,
+        INVALID_DATA
+    }
 
     private static final class ItemMembers {
         @Nullable TextSlice event;
@@ -38,13 +52,84 @@ public final class EventItems {
     /**
      * Reads the next item, and adds it to the request or counts it as failed.
      *
-     * @throws JsonSyntaxException if no valid JSON object follows
+     * @throws JsonSyntaxException if no value follows, or if the body ends inside the value
      */
     public void readNext(BodyScanner body) throws IOException {
-        body.nextObject();
-        TextSlice item = body.piece();
-        String failure = item == null ? IngestLimits.ITEM_TOO_LARGE : add(members(item.json()));
-        if (failure != null) request.fail(failure);
+        if (body.peekToken() == '{') {
+            body.nextObject();
+            read(body.piece());
+        } else {
+            skipValue(body);
+            refuse(Cause.INVALID_DATA, "an item must be an object such as {\"event\":\"text\"}");
+        }
+        count++;
+    }
+
+    /** Counts the current item as failed. */
+    public void refuse(Cause cause, String reason) {
+        if (firstRefusal == null) firstRefusal = new Refusal(count, cause);
+        request.fail(reason);
+    }
+
+    public @Nullable Refusal firstRefusal() {
+        return firstRefusal;
+    }
+
+    /** Skips a string, an array, or other text up to the next item. Nothing is validated. */
+    private static void skipValue(BodyScanner body) throws IOException {
+        int first = body.peekToken();
+        if (first < 0 || first == ',' || first == ']')
+            throw new JsonSyntaxException("expected an object");
+        if (first != '"' && first != '[') {
+            do {
+                nextToken(body);
+            } while (body.peekToken() >= 0 && ",]{".indexOf(body.peekToken()) < 0);
+            return;
+        }
+        int depth = 0;
+        boolean inString = false;
+        do {
+            int token = nextToken(body);
+            if (token == '"') {
+                inString = !inString;
+            } else if (inString) {
+                if (token == '\\') nextToken(body);
+            } else if (token == '[') {
+                depth++;
+            } else if (token == ']') {
+                depth--;
+            }
+        } while (inString || depth > 0);
+    }
+
+    private static int nextToken(BodyScanner body) throws IOException {
+        int token = body.peekToken();
+        if (token < 0) throw new JsonSyntaxException("the body ends inside a value");
+        body.skipToken((char) token);
+        return token;
+    }
+
+    private void read(@Nullable TextSlice object) {
+        if (object == null) {
+            refuse(Cause.INVALID_DATA, IngestLimits.ITEM_TOO_LARGE);
+            return;
+        }
+        ItemMembers item;
+        try {
+            item = members(object.json());
+        } catch (JsonSyntaxException invalid) {
+            refuse(Cause.INVALID_DATA, "the item is not valid JSON: " + invalid.getMessage());
+            return;
+        }
+        if (item.event == null) {
+            refuse(Cause.MISSING_EVENT, "event is missing");
+        } else if (item.event.length() == 0) {
+            refuse(Cause.BLANK_EVENT, "event is empty");
+        } else if (item.event.length() > IngestLimits.LINE_BYTES_MAX) {
+            refuse(Cause.INVALID_DATA, IngestLimits.LINE_TOO_LONG);
+        } else {
+            add(item.event, item);
+        }
     }
 
     private static ItemMembers members(JsonCursor json) {
@@ -69,28 +154,33 @@ public final class EventItems {
         return item;
     }
 
-    /** Returns why the item is refused, or null if it was added. */
-    private @Nullable String add(ItemMembers item) {
-        TextSlice raw = item.event;
-        if (raw == null || raw.length() == 0) return "event is missing or empty";
-        if (raw.length() > IngestLimits.LINE_BYTES_MAX) return IngestLimits.LINE_TOO_LONG;
+    private void add(TextSlice raw, ItemMembers item) {
         EventOrigin origin;
         try {
             origin = defaults.with(item.index, item.host, item.source, item.sourceType);
         } catch (HttpRejection invalid) {
-            return invalid.reason();
+            refuse(Cause.INVALID_INDEX, invalid.reason());
+            return;
         }
         LogEvent event = request.start(raw);
         long time = request.parser().parse(event);
-        TextSlice given = item.time;
-        if (given != null && given.length() > 0) {
-            time = request.parser().parseTime(given.bytes(), given.offset(), given.length());
-            if (time == EpochTimes.NONE)
-                return "time must be epoch seconds between the years 1678 and 2261";
+        TextSlice text = item.time;
+        if (text != null && text.length() > 0) {
+            long given = request.parser().parseTime(text.bytes(), text.offset(), text.length());
+            if (given == EpochTimes.NONE) {
+                refuse(
+                        Cause.INVALID_DATA,
+                        "time must be an epoch number or a timestamp between the years 1678 and 2261");
+                return;
+            }
+            // A client with a numeric time member sends 0 if the time is not set.
+            if (given != 0) time = given;
         }
-        if (item.fields != null && !override(event, item.fields)) return "fields must be an object";
+        if (item.fields != null && !override(event, item.fields)) {
+            refuse(Cause.INVALID_DATA, "fields must be an object");
+            return;
+        }
         request.add(time, origin);
-        return null;
     }
 
     private boolean override(LogEvent event, TextSlice fields) {

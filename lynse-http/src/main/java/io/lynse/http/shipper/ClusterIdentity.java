@@ -27,6 +27,12 @@ public record ClusterIdentity(
         var version = new TreeMap<String, Object>();
         version.put("number", advertisedVersion);
         version.put("build_flavor", "default");
+        // Typed clients require these members. They describe no real Elasticsearch build.
+        version.put("build_type", "tar");
+        version.put("build_hash", "unknown");
+        version.put("build_date", "1970-01-01T00:00:00.000Z");
+        version.put("build_snapshot", false);
+        version.put("lucene_version", "9.11.1");
         version.put("minimum_wire_compatibility_version", "7.17.0");
         version.put("minimum_index_compatibility_version", "7.0.0");
         var members = new TreeMap<String, Object>();

@@ -1,5 +1,13 @@
 package io.lynse.http.shipper;
 
+import io.lynse.http.auth.AccessPolicy;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.function.Function;
+import io.lynse.http.ingest.EventOrigin;
+import io.lynse.http.auth.ElasticsearchPaths;
 import static io.lynse.http.shipper.ShipperProtocol.constant;
 import static io.lynse.http.shipper.ShipperProtocol.sendJson;
 
@@ -20,10 +28,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Serves Elasticsearch's bulk API, and the routes that its clients call before they send data. */
+/** Serves Elasticsearch's bulk and index APIs, and the routes that clients call around them. */
 final class ElasticsearchProtocol implements ShipperProtocol {
-    private static final String PREFIX = "/api/v1/es";
-    private static final String BULK = "/_bulk";
+    private static final String PREFIX = ElasticsearchPaths.PREFIX;
+    private static final Set<String> WRITE_METHODS = Set.of("POST", "PUT");
+    private static final HttpRequestHandler ACKNOWLEDGED = constant(200, "{\"acknowledged\":true}");
+
+    /** An event is durable and searchable once it is acknowledged, so a refresh has no work. */
+    private static final HttpRequestHandler REFRESHED =
+            constant(200, "{\"_shards\":{\"total\":1,\"successful\":1,\"failed\":0}}");
+
     private static final String LICENSE =
             "{\"license\":{\"uid\":\"lynse\",\"type\":\"basic\",\"mode\":\"basic\","
                     + "\"status\":\"active\"},\"features\":{}}";
@@ -51,12 +65,30 @@ final class ElasticsearchProtocol implements ShipperProtocol {
     private final IngestService ingest;
     private final Supplier<ClusterIdentity> identity;
     private final String version;
+    private final List<Route> routes;
+
+    private record Route(
+            Set<String> methods, Pattern path, Function<MatchResult, HttpRequestHandler> handler) {
+        Route(Set<String> methods, String path, Function<MatchResult, HttpRequestHandler> handler) {
+            this(methods, Pattern.compile(path), handler);
+        }
+    }
 
     ElasticsearchProtocol(
             IngestService ingest, Supplier<ClusterIdentity> identity, String version) {
         this.ingest = ingest;
         this.identity = identity;
         this.version = version;
+        routes =
+                List.of(
+                        new Route(WRITE_METHODS, ElasticsearchPaths.BULK, this::bulk),
+                        new Route(WRITE_METHODS, ElasticsearchPaths.DOCUMENT, path -> document(path, false)),
+                        new Route(WRITE_METHODS, ElasticsearchPaths.NEW_DOCUMENT, path -> document(path, true)),
+                        new Route(WRITE_METHODS, ElasticsearchPaths.TYPED_BULK, this::bulk),
+                        new Route(WRITE_METHODS, ElasticsearchPaths.TYPED_DOCUMENT, path -> document(path, false)),
+                        new Route(WRITE_METHODS, ElasticsearchPaths.INDEX_SETUP, _ -> ACKNOWLEDGED),
+                        new Route(Set.of("POST", "GET", "HEAD"), ElasticsearchPaths.REFRESH, _ -> REFRESHED),
+                        new Route(Set.of("PUT"), ElasticsearchPaths.CREATE_INDEX, ElasticsearchProtocol::createIndex));
     }
 
     @Override
@@ -64,24 +96,43 @@ final class ElasticsearchProtocol implements ShipperProtocol {
         boolean prefixed = fullPath.startsWith(PREFIX + "/") || fullPath.equals(PREFIX);
         String path = prefixed ? fullPath.substring(PREFIX.length()) : fullPath;
         if (path.endsWith("/")) path = path.substring(0, path.length() - 1);
+        // Most requests end here. PUT /search is a wrong method, and not the creation of an index.
+        if (WRITE_METHODS.contains(method) && !prefixed && AccessPolicy.isFixedRoute(path)) return null;
+        for (Route route : routes) {
+            if (!route.methods().contains(method)) continue;
+            Matcher match = route.path().matcher(path);
+            if (match.matches()) return route.handler().apply(match);
+        }
         return switch (method) {
-            case "POST" -> bulk(path);
-            case "PUT" ->
-                    setupObject(path) == null
-                            ? bulk(path)
-                            : constant(200, "{\"acknowledged\":true}");
+            case "POST", "PUT" -> setupObject(path) == null ? null : ACKNOWLEDGED;
             case "GET" -> path.isEmpty() && !prefixed ? null : handshake(path);
             case "HEAD" -> isIndex(path) ? constant(200, "{}") : handshake(path);
             default -> null;
         };
     }
 
-    private @Nullable HttpRequestHandler bulk(String path) {
-        if (!path.endsWith(BULK)) return null;
-        String indexPath = path.substring(0, path.length() - BULK.length());
-        if (indexPath.lastIndexOf('/') > 0) return null;
-        String index = indexPath.isEmpty() ? null : indexPath.substring(1);
+    private HttpRequestHandler bulk(MatchResult path) {
+        String index = path.group("index");
         return (request, response) -> new BulkExchange(ingest, request, index).serve(response);
+    }
+
+    private HttpRequestHandler document(MatchResult path, boolean createOnly) {
+        String index = path.group("index");
+        String id = path.group("id");
+        return (request, response) ->
+                new DocumentExchange(ingest, request, index, id, createOnly).serve(response);
+    }
+
+    /** Only validates the name, because a stream is created by its first event. */
+    private static HttpRequestHandler createIndex(MatchResult path) {
+        String index = path.group("index");
+        return (request, response) -> {
+            var created = new LinkedHashMap<String, Object>();
+            created.put("acknowledged", true);
+            created.put("shards_acknowledged", true);
+            created.put("index", EventOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM).withIndex(index).stream());
+            send(response, created);
+        };
     }
 
     private @Nullable HttpRequestHandler handshake(String path) {
@@ -91,7 +142,7 @@ final class ElasticsearchProtocol implements ShipperProtocol {
             case "/_cluster/health" -> this::health;
             case "/_nodes", "/_nodes/http", "/_nodes/_all/http" -> this::nodes;
             case "/_cat/health" -> constant(200, "[]");
-            default -> setupObject(path);
+            default -> path.startsWith("/_cluster/health/") ? this::health : setupObject(path);
         };
     }
 

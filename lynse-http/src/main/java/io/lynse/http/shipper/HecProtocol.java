@@ -1,5 +1,8 @@
 package io.lynse.http.shipper;
 
+import java.security.SecureRandom;
+import io.lynse.http.ingest.EventItems.Refusal;
+import io.lynse.http.ingest.EventItems.Cause;
 import static io.lynse.http.shipper.ShipperProtocol.constant;
 import static io.lynse.http.shipper.ShipperProtocol.sendJson;
 
@@ -32,19 +35,58 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Serves Splunk's HTTP Event Collector (HEC). A request is stored completely or refused. */
+/**
+ * Serves Splunk's HTTP Event Collector (HEC).
+ *
+ * <p>If any event of a request is stored, the status is 200, and the body reports the first refused
+ * event. Splunk answers 400 instead. After that status, Docker's driver would send the stored events
+ * again without end, and Fluent Bit and Vector would count them as lost.
+ */
 final class HecProtocol implements ShipperProtocol {
     private static final String PREFIX = "/services/collector";
 
     /** HEC's error texts are fixed, so the cause is sent in this header. */
     private static final String REASON_HEADER = "X-Lynse-Error";
 
+    private static final String REFUSED_HEADER = "X-Lynse-Refused";
     private static final int REASON_LENGTH_MAX = 512;
     private static final int ACKS_MAX = 100_000;
     private static final int HEAP_PER_ACK = 128;
 
+    /** Leaves 2^52 ids below 2^53, the limit for clients that read JSON numbers as doubles. */
+    private static final long FIRST_ACK_ID_BOUND = 1L << 52;
+
     private final IngestService ingest;
-    private final AtomicLong nextAckId = new AtomicLong();
+
+    /** Starts at random, because a client tracks the ids of all nodes and restarts in one table. */
+    private final AtomicLong nextAckId = new AtomicLong(new SecureRandom().nextLong(FIRST_ACK_ID_BOUND));
+
+    /** HEC's results for a request whose body was read. */
+    private enum Status {
+        SUCCESS(0, "Success"),
+        INVALID_DATA(6, "Invalid data format"),
+        INVALID_INDEX(7, "Incorrect index"),
+        MISSING_EVENT(12, "Event field is required"),
+        BLANK_EVENT(13, "Event field cannot be blank");
+
+        final int code;
+        final String text;
+
+        Status(int code, String text) {
+            this.code = code;
+            this.text = text;
+        }
+
+        static Status of(@Nullable Refusal refusal) {
+            if (refusal == null) return INVALID_DATA;
+            return switch (refusal.cause()) {
+                case INVALID_DATA -> INVALID_DATA;
+                case INVALID_INDEX -> INVALID_INDEX;
+                case MISSING_EVENT -> MISSING_EVENT;
+                case BLANK_EVENT -> BLANK_EVENT;
+            };
+        }
+    }
 
     HecProtocol(IngestService ingest) {
         this.ingest = ingest;
@@ -76,20 +118,33 @@ final class HecProtocol implements ShipperProtocol {
         IngestRequest request = ingest.begin(http, IngestProtocol.HEC);
         var items = new EventItems(request, origin(http));
         BodyScanner body = request.scanText();
+        if (body.peekToken() < 0) throw LogErrors.validation("the body has no events");
         try {
-            do {
-                items.readNext(body);
-            } while (request.failed() == 0 && body.peekToken() >= 0);
-        } catch (JsonSyntaxException invalid) {
-            request.fail(String.valueOf(invalid.getMessage()));
+            readItems(body, items);
+        } catch (JsonSyntaxException truncated) {
+            items.refuse(Cause.INVALID_DATA, truncated.getMessage() + "; the rest of the body is not stored");
         }
-        commit(request, http, response);
+        commit(request, items.firstRefusal(), http, response);
+    }
+
+    /** Reads consecutive items, and arrays of items. */
+    private static void readItems(BodyScanner body, EventItems items) throws IOException {
+        boolean inArray = false;
+        while (body.peekToken() >= 0) {
+            if (!inArray && body.skipToken('[')) {
+                inArray = true;
+            } else if (body.skipToken(']')) {
+                inArray = false;
+            } else if (!body.skipToken(',')) {
+                items.readNext(body);
+            }
+        }
     }
 
     private void lines(HttpServletRequest http, HttpServletResponse response) throws IOException {
         IngestRequest request = ingest.begin(http, IngestProtocol.HEC);
         request.addLines(origin(http));
-        commit(request, http, response);
+        commit(request, null, http, response);
     }
 
     private static EventOrigin origin(HttpServletRequest http) {
@@ -103,17 +158,30 @@ final class HecProtocol implements ShipperProtocol {
     }
 
     private void commit(
-            IngestRequest request, HttpServletRequest http, HttpServletResponse response)
+            IngestRequest request,
+            @Nullable Refusal refusal,
+            HttpServletRequest http,
+            HttpServletResponse response)
             throws IOException {
-        String failure = request.firstFailure();
-        if (failure != null) throw LogErrors.validation(failure);
         request.commit();
-        var body = new JsonOut(64).raw("{\"text\":\"Success\",\"code\":0");
-        if (http.getHeader("X-Splunk-Request-Channel") != null
-                || new QueryParameters(http.getQueryString()).textOrNull("channel") != null) {
-            body.raw(",\"ackId\":").number(nextAckId.getAndIncrement());
+        String failure = request.firstFailure();
+        boolean stored = failure == null || request.accepted() > 0;
+        boolean acknowledged = stored && hasChannel(http);
+        Status status = failure == null ? Status.SUCCESS : Status.of(refusal);
+        // Splunk's Kafka connector, which always names a channel, repeats a batch unless the code is 0.
+        JsonOut body = open(status.text, acknowledged ? Status.SUCCESS.code : status.code);
+        if (refusal != null) body.raw(",\"invalid-event-number\":").number(refusal.position());
+        if (acknowledged) body.raw(",\"ackId\":").number(nextAckId.getAndIncrement());
+        if (failure != null) {
+            setReason(response, failure);
+            response.setIntHeader(REFUSED_HEADER, request.failed());
         }
-        sendJson(response, 200, body.raw("}"));
+        sendJson(response, stored ? 200 : 400, body.raw("}"));
+    }
+
+    private static boolean hasChannel(HttpServletRequest http) {
+        return http.getHeader("X-Splunk-Request-Channel") != null
+                || new QueryParameters(http.getQueryString()).textOrNull("channel") != null;
     }
 
     /** Confirms every id, because an id is issued only after its events are durable. */
@@ -155,29 +223,28 @@ final class HecProtocol implements ShipperProtocol {
     @Override
     public void send(HttpServletRequest request, HttpServletResponse response, LogError error)
             throws IOException {
-        String reason = error.message().replaceAll("[^ -~]", "?");
-        response.setHeader(
-                REASON_HEADER, reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
+        setReason(response, error.message());
         JsonOut body =
                 switch (error.status()) {
-                    case 400 -> status("Invalid data format", 6);
+                    case 400 -> open("Invalid data format", 6);
                     case 401 ->
                             error.code().equals("AUTH_REQUIRED")
-                                    ? status("Token is required", 2)
-                                    : status("Invalid authorization", 3);
-                    case 403 -> status(error.message(), 4);
-                    case 429, 503 -> status("Server is busy", 9);
-                    default -> status(error.message(), error.status() < 500 ? 6 : 8);
+                                    ? open("Token is required", 2)
+                                    : open("Invalid authorization", 3);
+                    case 403 -> open(error.message(), 4);
+                    case 429, 503 -> open("Server is busy", 9);
+                    default -> open(error.message(), error.status() < 500 ? 6 : 8);
                 };
-        sendJson(response, error.status(), body);
+        sendJson(response, error.status(), body.raw("}"));
     }
 
-    private static JsonOut status(String text, int code) {
-        return new JsonOut(64)
-                .raw("{\"text\":")
-                .string(text)
-                .raw(",\"code\":")
-                .number(code)
-                .raw("}");
+    private static void setReason(HttpServletResponse response, String reason) {
+        String start = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
+        response.setHeader(REASON_HEADER, start.replaceAll("[^ -~]", "?"));
+    }
+
+    /** Starts a response object, which the caller closes. */
+    private static JsonOut open(String text, int code) {
+        return new JsonOut(128).raw("{\"text\":").string(text).raw(",\"code\":").number(code);
     }
 }

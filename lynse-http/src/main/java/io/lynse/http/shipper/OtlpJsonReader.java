@@ -1,5 +1,6 @@
 package io.lynse.http.shipper;
 
+import io.lynse.http.shipper.JsonOutline.ElementHandler;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
@@ -19,54 +20,120 @@ import java.util.regex.Pattern;
 
 /**
  * Reads an ExportLogsServiceRequest in OTLP's JSON encoding, one record at a time. Every member is
- * optional and may be null. Invalid input causes a {@link JsonSyntaxException}.
+ * optional and may be null. A {@link JsonSyntaxException} means that the structure around the
+ * records is invalid.
  */
 final class OtlpJsonReader {
     private static final int NAME_BYTES_MAX = 32;
     private static final int NUMBER_LENGTH_MAX = 32;
+    private static final String INVALID_TIME = "a time must be nanoseconds, as a 64-bit integer";
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+={1,2}");
+    private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
     private static final Pattern SNAKE_CASE = Pattern.compile("_([a-z])");
 
     private OtlpJsonReader() {}
 
-    private interface ElementHandler {
-        /** Consumes the next value of the cursor. */
-        void accept() throws IOException;
+    private interface Handler<T> {
+        void accept(T value) throws IOException;
+    }
+
+    /** An object with a list, and with a header that applies to each element of the list. */
+    private static final class Group {
+        boolean hasHeader;
+        @Nullable TextSlice listBeforeHeader;
     }
 
     static void read(byte[] body, OtlpEvents events) throws IOException {
-        var json = new JsonCursor(body, 0, body.length);
-        forEach(json, "resourceLogs", () -> readResourceLogs(nextValue(json), events));
+        var json = new JsonOutline(new TextSlice(body, 0, body.length));
+        json.forEachMember(
+                name -> {
+                    if (camelCase(name).equals("resourceLogs")) {
+                        json.forEachElement(() -> readResourceLogs(json, events));
+                    } else {
+                        json.nextValue();
+                    }
+                });
         json.expectEnd();
     }
 
-    private static void readResourceLogs(TextSlice resourceLogs, OtlpEvents events)
-            throws IOException {
-        // The resource may be absent, or may follow its records.
+    private static void readResourceLogs(JsonOutline json, OtlpEvents events) throws IOException {
         events.clearResource();
-        JsonCursor members = resourceLogs.json();
-        for (members.beginObject(); members.nextMember(); ) {
-            boolean wanted = memberName(members).equals("resource");
-            TextSlice value = nextValue(members);
-            if (wanted)
-                events.startResource(value.length(), () -> attributes(value.json(), "attributes"));
-        }
-        JsonCursor json = resourceLogs.json();
-        forEach(
+        readGroup(
                 json,
+                "resource",
+                text -> events.startResource(text.length(), () -> attributes(text.json(), "attributes")),
                 "scopeLogs",
-                () -> forEach(json, "logRecords", () -> readRecord(nextValue(json), events)));
+                list -> readScopeLogs(list, events));
     }
 
-    private static void readRecord(TextSlice record, OtlpEvents events) throws IOException {
-        events.addRecord(record.length(), () -> record(record.json()));
+    private static void readScopeLogs(JsonOutline json, OtlpEvents events) throws IOException {
+        events.clearScope();
+        readGroup(
+                json,
+                "scope",
+                text -> events.startScope(text.length(), () -> scope(text.json())),
+                "logRecords",
+                list -> {
+                    TextSlice record = list.nextValue();
+                    events.addRecord(record.length(), () -> record(record.json()));
+                });
+    }
+
+    /** Reads the header, if there is one, before the elements, whatever the order of members. */
+    private static void readGroup(
+            JsonOutline json,
+            String headerName,
+            Handler<TextSlice> header,
+            String listName,
+            Handler<JsonOutline> element)
+            throws IOException {
+        var group = new Group();
+        json.forEachMember(
+                member -> {
+                    String name = camelCase(member);
+                    if (name.equals(headerName)) {
+                        header.accept(json.nextValue());
+                        group.hasHeader = true;
+                    } else if (!name.equals(listName)) {
+                        json.nextValue();
+                    } else if (group.hasHeader) {
+                        json.forEachElement(() -> element.accept(json));
+                    } else if (group.listBeforeHeader == null) {
+                        group.listBeforeHeader = json.nextValue();
+                    } else {
+                        throw new JsonSyntaxException(listName + " is repeated");
+                    }
+                });
+        if (group.listBeforeHeader == null) return;
+        var list = new JsonOutline(group.listBeforeHeader);
+        list.forEachElement(() -> element.accept(list));
+    }
+
+    private static Map<String, @Nullable Object> scope(JsonCursor json) throws IOException {
+        String name = "";
+        String version = "";
+        Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
+        for (json.beginObject(); json.nextMember(); ) {
+            switch (memberName(json)) {
+                case "name" -> name = text(json);
+                case "version" -> version = text(json);
+                case "attributes" -> {
+                    for (json.beginArray(); json.nextElement(); ) readAttribute(json, attributes);
+                }
+                default -> json.readValue();
+            }
+        }
+        return OtlpEvents.scopeMembers(name, version, attributes);
     }
 
     private static OtlpRecord record(JsonCursor json) throws IOException {
         var record = new OtlpRecord();
         for (json.beginObject(); json.nextMember(); ) {
             switch (memberName(json)) {
-                case "timeUnixNano" -> record.timeUnixNano = integer(json);
-                case "observedTimeUnixNano" -> record.observedTimeUnixNano = integer(json);
+                case "timeUnixNano" -> record.timeUnixNano = time(json);
+                case "observedTimeUnixNano" -> record.observedTimeUnixNano = time(json);
+                case "severityNumber" -> record.severityNumber = severity(text(json));
+                case "eventName" -> record.eventName = text(json);
                 case "severityText" -> record.severityText = text(json);
                 case "traceId" -> record.traceIdHex = hex(text(json), 16);
                 case "spanId" -> record.spanIdHex = hex(text(json), 8);
@@ -108,8 +175,8 @@ final class OtlpJsonReader {
             switch (memberName(json)) {
                 case "stringValue", "bytesValue" -> value = text(json);
                 case "boolValue" -> value = text(json).equals("true");
-                case "intValue" -> value = integer(json);
-                case "doubleValue" -> value = real(json);
+                case "intValue" -> value = integer(text(json));
+                case "doubleValue" -> value = real(text(json));
                 case "arrayValue" -> value = array(json);
                 case "kvlistValue" -> value = attributes(json, "values");
                 default -> json.readValue();
@@ -138,14 +205,18 @@ final class OtlpJsonReader {
 
     /** Returns the member's name in camel case, or "" if its value is null. */
     private static String memberName(JsonCursor json) {
-        if (json.peek() == JsonCursor.Kind.NULL || json.textLength() > NAME_BYTES_MAX) return "";
+        return json.peek() == JsonCursor.Kind.NULL ? "" : camelCase(json);
+    }
+
+    private static String camelCase(JsonCursor json) {
+        if (json.textLength() > NAME_BYTES_MAX) return "";
         String name = json.name();
         if (name.indexOf('_') < 0) return name;
         return SNAKE_CASE.matcher(name).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
     }
 
-    /** Reads a 64-bit integer from a number or a string. JavaScript prints large ones as 1.7e18. */
-    private static long integer(JsonCursor json) {
+    /** Reads an unsigned 64-bit time. JavaScript prints a large number as 1.7e18. */
+    private static long time(JsonCursor json) {
         String text = text(json);
         try {
             if (text.startsWith("-")) return Long.parseLong(text);
@@ -153,35 +224,54 @@ final class OtlpJsonReader {
                 return text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
             if (text.length() <= NUMBER_LENGTH_MAX) return new BigDecimal(text).longValueExact();
         } catch (NumberFormatException | ArithmeticException invalid) {
-            throw new JsonSyntaxException("expected a 64-bit integer");
+            throw new JsonSyntaxException(INVALID_TIME);
         }
-        throw new JsonSyntaxException("expected a 64-bit integer");
+        throw new JsonSyntaxException(INVALID_TIME);
     }
 
-    private static Object real(JsonCursor json) {
+    /** OTLP specifies the number, but protobuf's own JSON has the name of the enum value. */
+    private static long severity(String text) {
+        boolean numeric = !text.isEmpty() && Character.isDigit(text.charAt(0));
+        return numeric && integer(text) instanceof Long number ? number : OtlpSeverity.number(text);
+    }
+
+    /** Returns a Long if the value fits. A larger integer keeps its digits as a string. */
+    private static Object integer(String text) {
+        if (text.isEmpty()) return 0L;
         try {
-            return OtlpRecord.doubleValue(Double.parseDouble(text(json)));
+            return Long.parseLong(text);
+        } catch (NumberFormatException notPlain) {
+            if (INTEGER.matcher(text).matches()) return text;
+        }
+        try {
+            return text.length() > NUMBER_LENGTH_MAX
+                    ? real(text)
+                    : (Object) new BigDecimal(text).longValueExact();
+        } catch (NumberFormatException | ArithmeticException notLong) {
+            return real(text);
+        }
+    }
+
+    private static Object real(String text) {
+        try {
+            return OtlpRecord.doubleValue(Double.parseDouble(text));
         } catch (NumberFormatException invalid) {
-            throw new JsonSyntaxException("doubleValue must be a number");
+            throw new JsonSyntaxException("intValue and doubleValue must be numbers");
         }
     }
 
-    /** Returns an id in lower-case hex. OTLP specifies hex, but protobuf's own JSON has base64. */
+    /**
+     * Returns an id in lower-case hex. OTLP specifies hex, but protobuf's own JSON has base64. Any
+     * other id is kept in lower case.
+     */
     private static String hex(String id, int bytes) {
-        if (id.length() != (bytes + 2) / 3 * 4) return id.toLowerCase(Locale.ROOT);
-        try {
+        if (id.length() == (bytes + 2) / 3 * 4 && BASE64.matcher(id).matches())
             return HexFormat.of().formatHex(Base64.getDecoder().decode(id));
-        } catch (IllegalArgumentException invalid) {
-            throw new JsonSyntaxException("traceId and spanId must be hexadecimal");
-        }
+        return id.toLowerCase(Locale.ROOT);
     }
 
     private static String text(JsonCursor json) {
-        return nextValue(json).text();
-    }
-
-    private static TextSlice nextValue(JsonCursor json) {
         json.readValue();
-        return TextSlice.of(json);
+        return json.text();
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.http.shipper;
 
+import io.opentelemetry.proto.common.v1.InstrumentationScope;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
@@ -63,11 +64,36 @@ final class OtlpProtobufReader {
         forEach(
                 resourceLogs,
                 ResourceLogs.SCOPE_LOGS_FIELD_NUMBER,
-                scopeLogs ->
-                        forEach(
-                                scopeLogs,
-                                ScopeLogs.LOG_RECORDS_FIELD_NUMBER,
-                                log -> events.addRecord(log.remaining(), () -> record(log))));
+                scopeLogs -> readScopeLogs(scopeLogs, events));
+    }
+
+    private static void readScopeLogs(ByteBuffer scopeLogs, OtlpEvents events) throws IOException {
+        events.clearScope();
+        forEach(
+                scopeLogs,
+                ScopeLogs.SCOPE_FIELD_NUMBER,
+                scope -> events.startScope(scope.remaining(), () -> scope(scope)));
+        forEach(
+                scopeLogs,
+                ScopeLogs.LOG_RECORDS_FIELD_NUMBER,
+                log -> events.addRecord(log.remaining(), () -> record(log)));
+    }
+
+    private static Map<String, @Nullable Object> scope(ByteBuffer message) throws IOException {
+        String name = "";
+        String version = "";
+        Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
+        CodedInputStream in = open(message);
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case (InstrumentationScope.NAME_FIELD_NUMBER << 3) | BYTES -> name = in.readString();
+                case (InstrumentationScope.VERSION_FIELD_NUMBER << 3) | BYTES -> version = in.readString();
+                case (InstrumentationScope.ATTRIBUTES_FIELD_NUMBER << 3) | BYTES ->
+                        readAttribute(in.readByteBuffer(), attributes, 0);
+                default -> in.skipField(tag);
+            }
+        }
+        return OtlpEvents.scopeMembers(name, version, attributes);
     }
 
     private static OtlpRecord record(ByteBuffer message) throws IOException {
@@ -79,6 +105,10 @@ final class OtlpProtobufReader {
                         record.timeUnixNano = in.readFixed64();
                 case (LogRecord.OBSERVED_TIME_UNIX_NANO_FIELD_NUMBER << 3) | FIXED64 ->
                         record.observedTimeUnixNano = in.readFixed64();
+                case (LogRecord.SEVERITY_NUMBER_FIELD_NUMBER << 3) | VARINT ->
+                        record.severityNumber = in.readEnum();
+                case (LogRecord.EVENT_NAME_FIELD_NUMBER << 3) | BYTES ->
+                        record.eventName = in.readString();
                 case (LogRecord.SEVERITY_TEXT_FIELD_NUMBER << 3) | BYTES ->
                         record.severityText = in.readString();
                 case (LogRecord.BODY_FIELD_NUMBER << 3) | BYTES ->

@@ -14,7 +14,9 @@ final class OtlpRecord {
     long timeUnixNano;
 
     long observedTimeUnixNano;
+    long severityNumber;
     String severityText = "";
+    String eventName = "";
     String traceIdHex = "";
     String spanIdHex = "";
     @Nullable Object body;

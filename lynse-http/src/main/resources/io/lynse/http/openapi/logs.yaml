@@ -108,19 +108,28 @@ Log shippers:
       consumes: {application/x-ndjson: {type: string, format: binary, example: "{\"index\":{}}\n{\"level\":\"INFO\"}\n"}}
       json: {errors: boolean, items: [object]}
     POST /{index}/_bulk: {<<: *bulk, path: {index: {<<: *name, example: main}}}
+    POST /{index}/_doc: &document
+      summary: Store one Elasticsearch document
+      path: {index: {<<: *name, example: main}}
+      headers: *origin
+      query: {_msg_field~: string}
+      body: object
+      json: &stored {_index: string, _id: string, result: string}
+      otherResponses: {"201": {description: The document is stored., json: *stored}}
+    PUT /{index}/_doc/{id}: {<<: *document, path: {index: {<<: *name, example: main}, id: *name}}
     POST /services/collector:
       {summary: Store Splunk HEC events, alias: /services/collector/event, headers: *origin, body: LogItem,
-       json: &hec {text: string, code: integer, ackId~: integer}}
+       json: &hec {text: string, code: integer, ackId~: integer, invalid-event-number~: integer}}
     POST /services/collector/raw:
       {summary: Store Splunk HEC lines, query: {index~: string, host~: string, source~: string, sourcetype~: string}, consumes: *lines, json: *hec}
     POST /services/collector/ack: {summary: Confirm Splunk HEC requests, body: {acks: [integer]}, json: {acks: {type: object, additionalProperties: boolean}}}
-    GET /services/collector/health: {summary: Check Splunk HEC health, json: *hec}
+    GET /services/collector/health: {summary: Check Splunk HEC health, public: true, json: *hec}
     POST /v1/logs:
       summary: Store OTLP log records
       alias: /api/v1/otlp/v1/logs
       headers: *origin
       consumes:
         application/json:
-          resourceLogs: [{resource~: object, scopeLogs: [{logRecords: [{body: {stringValue: string}, timeUnixNano~: string, severityText~: string, attributes~: [object]}]}]}]
+          resourceLogs: [{resource~: object, scopeLogs: [{logRecords: [{body: {stringValue: string}, timeUnixNano~: string, severityNumber~: integer, severityText~: string, eventName~: string, attributes~: [object]}]}]}]
         application/x-protobuf: Bytes
       produces: {application/json: {partialSuccess~: object}, application/x-protobuf: Bytes}

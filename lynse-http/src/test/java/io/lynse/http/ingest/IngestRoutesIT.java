@@ -283,17 +283,24 @@ class IngestRoutesIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"null", "-1.5", "\"] \\\" {\"", "[[\"]\"],{\"a\":[]}]", "{\"event\":a}"})
+    void anElementThatIsNoItemFailsAlone(String element) {
+        var response = LOGS.post(ITEMS, "[{\"event\":\"a\"}, " + element + " ,{\"event\":\"b\"}]");
+        assertThat(body(response).at("/data/failed").asInt()).isEqualTo(1);
+        assertThat(LOGS.events).map(event -> event.get("_raw")).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "",
                 "{\"event\":\"a\"}",
-                "[\"a\"]",
                 "[{\"event\":\"a\"},]",
                 "[{\"event\":\"a\"}",
                 "[{\"event\":\"a\"}] x",
-                "[{\"event\":\"a\"},{\"event\":a}]"
+                "[{\"event\":\"a\"},\"b]"
             })
-    void refusesAnythingButAnArrayOfObjects(String json) {
+    void refusesAnythingButOneCompleteArray(String json) {
         assertRefused(LOGS.post(ITEMS, json), 400, "INVALID_JSON");
     }
 }

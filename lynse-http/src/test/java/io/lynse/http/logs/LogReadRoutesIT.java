@@ -409,14 +409,10 @@ class LogReadRoutesIT {
                                     .get("oldest_event")
                                     .isNull())
                     .isTrue();
-            assertThat(
-                            authorized(secured, "/services/collector/health", "Splunk wrong")
-                                    .statusCode())
-                    .isEqualTo(401);
-            assertThat(
-                            authorized(secured, "/services/collector/health", "Splunk secret")
-                                    .statusCode())
-                    .isEqualTo(200);
+            String hec = "/services/collector/event";
+            assertThat(authorized(secured, hec, "Splunk wrong").statusCode()).isEqualTo(401);
+            // The key is accepted, and the route has no GET.
+            assertThat(authorized(secured, hec, "Splunk secret").statusCode()).isEqualTo(404);
         }
     }
 

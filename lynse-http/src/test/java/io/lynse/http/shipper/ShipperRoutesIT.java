@@ -1,5 +1,9 @@
 package io.lynse.http.shipper;
 
+import io.lynse.query.extract.JsonCursor;
+import io.opentelemetry.proto.logs.v1.SeverityNumber;
+import io.opentelemetry.proto.logs.v1.ScopeLogs;
+import java.util.Base64;
 import static io.lynse.http.TestServer.body;
 import static io.lynse.http.TestServer.text;
 
@@ -92,6 +96,15 @@ class ShipperRoutesIT {
     @ParameterizedTest
     @CsvSource({
         "GET,/,200,/version/number,8.99.0",
+        "GET,/,200,/version/build_snapshot,false",
+        "GET,/,200,/version/lucene_version,9.11.1",
+        "PUT,/logstash-2025.01.15,200,/index,logstash-2025.01.15",
+        "PUT,/a%20b,400,/error/type,illegal_argument_exception",
+        "PUT,/app/_mapping,200,/acknowledged,true",
+        "POST,/_template/t,200,/acknowledged,true",
+        "POST,/_refresh,200,/_shards/failed,0",
+        "GET,'/app,web-*/_refresh',200,/_shards/failed,0",
+        "GET,/_cluster/health/app,200,/status,green",
         "GET,/_license,200,/license/status,active",
         "GET,/_xpack,200,/license/type,basic",
         "GET,/_cluster/health,200,/number_of_nodes,1",
@@ -120,10 +133,21 @@ class ShipperRoutesIT {
     @CsvSource({
         "GET,/app",
         "POST,/app",
-        "PUT,/app",
+        "DELETE,/app",
+        "PUT,/create_database",
+        "POST,/app/_search",
+        "POST,/app/_doc/_search",
+        "POST,/app/_update/1",
+        "POST,/app/_create",
+        "GET,/app/_doc/1",
+        "POST,/v1/log",
+        "POST,/v2/logs",
+        "POST,/ingest/raw",
+        "POST,/service/collector/event",
+        "POST,/cluster/events",
         "OPTIONS,/app",
         "GET,/_bulk",
-        "POST,/a/b/_bulk",
+        "POST,/a/b/c/_bulk",
         "HEAD,/a/b",
         "HEAD,/create_database",
         "HEAD,/search"
@@ -132,6 +156,46 @@ class ShipperRoutesIT {
         var response = call(method, path);
         assertThat(response.statusCode()).isEqualTo(404);
         assertThat(response.body()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POST,/app/_doc,app,",
+        "POST,/api/_doc/,api,",
+        "PUT,/.ds-logs-app.otel-2025.01/_doc/a%20b,.ds-logs-app.otel-2025.01,a b",
+        "PUT,/search/_create/_7,search,_7",
+        "POST,/system/events,system,",
+        "POST,/api/v1/es/system/events/7,system,7"
+    })
+    void storesOneDocument(String method, String path, String index, @Nullable String id) {
+        String type = "application/vnd.elasticsearch+json; compatible-with=8";
+        var response = send(method, path, type, "{\"n\":1}".getBytes(StandardCharsets.UTF_8));
+        assertThat(response.statusCode()).isEqualTo(201);
+        if (id != null) assertThat(body(response).get("_id").asString()).isEqualTo(id);
+        assertThat(LOGS.events).hasSize(1);
+        assertThat(LOGS.events.getFirst()).containsEntry("index", index).containsEntry("n", 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/app/_doc/_bulk", "/app/fluentd/_bulk"})
+    void ignoresTheTypeOfABulkPath(String path) {
+        post(path, "{\"index\":{\"_type\":\"t\"}}\n{}\n");
+        assertThat(LOGS.events).map(event -> event.get("index")).containsExactly("app");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ApiKey,secret,false,200",
+        "ApiKey,secret,true,200",
+        "ApiKey,id:secret,true,200",
+        "APIKey,id:secret,true,200",
+        "ApiKey,secret:wrong,true,401",
+        "ApiKey,wrong!,false,401",
+        "Basic,secret,true,401"
+    })
+    void acceptsEachFormOfAnElasticsearchKey(String scheme, String key, boolean encoded, int status) {
+        String sent = encoded ? Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) : key;
+        assertThat(LOGS.post("/_refresh", "", "Authorization", scheme + " " + sent).statusCode()).isEqualTo(status);
     }
 
     @Test
@@ -221,13 +285,198 @@ class ShipperRoutesIT {
         assertThat(LOGS.events.getFirst()).containsEntry("index", "i").containsEntry("host", "h");
     }
 
+    private static List<Object> rawLines() {
+        return LOGS.events.stream().map(event -> event.get("_raw")).toList();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"", "{\"event\":\"a\"}{}", "{\"event\":\"a\"}{\"event\"", "text"})
-    void badHecDataStoresNothing(String data) {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {"event":"\\n"}               | 13
+                    {"host":"h"}                  | 12
+                    {"event":"x","index":"a b"}   | 7
+                    {"event":"x","time":"soon"}   | 6
+                    {"event":"x","fields":[]}     | 6
+                    {"event":x}                   | 6
+                    {"event":DEEP}                | 6
+                    {"event":"LONG"}              | 6
+                    "text"                        | 6
+                    null                          | 6
+                    """)
+    void aBadHecEventFailsAlone(String template, int code) {
+        String bad =
+                template.replace("DEEP", "[".repeat(100) + "]".repeat(100))
+                        .replace("LONG", "x".repeat(IngestLimits.LINE_BYTES_MAX + 1));
+        for (String batch : List.of("{\"event\":\"a\"}%s{\"event\":\"b\"}", "[{\"event\":\"a\"},%s,{\"event\":\"b\"}]")) {
+            LOGS.reset();
+            var response = post(HEC, batch.replace("%s", bad));
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(body(response).get("code").asInt()).isEqualTo(code);
+            assertThat(body(response).get("invalid-event-number").asInt()).isEqualTo(1);
+            assertThat(response.headers().firstValue("X-Lynse-Refused")).hasValue("1");
+            assertThat(rawLines()).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void keepsTheHecEventsBeforeATruncatedOne() {
+        var response = post(HEC, "{\"event\":\"a\"}{\"event\"");
+        assertThat(text(response)).isEqualTo("{\"text\":\"Invalid data format\",\"code\":6,\"invalid-event-number\":1}");
+        assertThat(rawLines()).containsExactly("a");
+    }
+
+    @Test
+    void aLongRawHecLineFailsAlone() {
+        var response = post(HEC + "/raw", "a\n" + "x".repeat(IngestLimits.LINE_BYTES_MAX + 1) + "\nb");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(body(response).get("code").asInt()).isEqualTo(6);
+        assertThat(rawLines()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aPartlyStoredBatchOfAChannelIsAcknowledged() {
+        JsonNode response = body(post(HEC + "?channel=c", "{}{\"event\":\"a\"}"));
+        assertThat(response.get("code").asInt()).isZero();
+        assertThat(response.get("invalid-event-number").asInt()).isZero();
+        // A counter that starts at 0 would collide with the counters of other nodes.
+        assertThat(response.get("ackId").asLong()).isBetween(1000L, (1L << 53) - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',6", "text,6", "{\"event\",6", "{},12", "[{\"event\":\"\"}],13"})
+    void aHecRequestWithoutAValidEventIsRefused(String data, int code) {
         var response = post(HEC, data);
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(text(response)).isEqualTo("{\"text\":\"Invalid data format\",\"code\":6}");
+        assertThat(body(response).get("code").asInt()).isEqualTo(code);
         assertThat(LOGS.events).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1700000000.123,2023-11-14T22:13:20.123Z",
+        "1700000000123,2023-11-14T22:13:20.123Z",
+        "\"1700000000123456\",2023-11-14T22:13:20.123456Z",
+        "null,2020-01-02T03:04:05Z",
+        "0,2020-01-02T03:04:05Z"
+    })
+    void theHecTimeWinsOverTheEventsOwnIfItIsSet(String time, String expected) {
+        post(HEC, "{\"time\":" + time + ",\"event\":{\"timestamp\":\"2020-01-02T03:04:05Z\"}}");
+        assertThat(LOGS.events.getFirst()).containsEntry("_time", expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPTIONS,/event/1.0,200", "GET,/health,200", "HEAD,/health/1.0,200", "POST,/ack,401"})
+    void onlyTheHecConnectionChecksNeedNoKey(String method, String path, int status) {
+        assertThat(LOGS.send(method, HEC + path, new byte[0]).statusCode()).isEqualTo(status);
+    }
+
+    private static HttpResponse<byte[]> postRecords(String records) {
+        return post(OTLP, "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[" + records + "]}]}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1,'',1,trace",
+        "12,'',12,info",
+        "\"17\",'',17,error",
+        "24,'',24,fatal",
+        "\"SEVERITY_NUMBER_WARN2\",'',14,warn",
+        "17,Severe,17,severe",
+        "25,'',25,",
+        "0,'',,"
+    })
+    void theSeverityNumberGivesTheLevelIfThereIsNoText(
+            String sent, String text, @Nullable Long number, @Nullable String level) {
+        postRecords("{\"severityText\":\"" + text + "\",\"severityNumber\":" + sent + "}");
+        assertThat(LOGS.events.getFirst().get("severity_number")).isEqualTo(number);
+        assertThat(LOGS.events.getFirst().get("level")).isEqualTo(level);
+    }
+
+    @Test
+    void aScopeAndAResourceApplyOnlyToTheirOwnRecords() {
+        post(
+                OTLP,
+                """
+                {"resourceLogs":[
+                 {"scopeLogs":[
+                   {"logRecords":[{"eventName":"cart.emptied"}],"scope":{"attributes":[
+                     {"key":"team","value":{"stringValue":"a"}}],"version":"2","name":"billing"}},
+                   {"logRecords":[{"body":{"stringValue":"b"}}]}],
+                  "resource":{"attributes":[{"key":"k8s.pod.name","value":{"stringValue":"pod"}},
+                    {"key":"k8s.node.name","value":{"stringValue":"node"}}]}}]}
+                """);
+        assertThat(rawLines()).containsExactly("cart.emptied", "b");
+        assertThat(LOGS.events.get(0))
+                .containsEntry("event_name", "cart.emptied")
+                .containsEntry("scope.name", "billing")
+                .containsEntry("scope.version", "2")
+                .containsEntry("scope.team", "a");
+        assertThat(LOGS.events.get(1)).containsEntry("host", "node").doesNotContainKey("scope.name");
+    }
+
+    @Test
+    void unusualOtlpValuesKeepTheirRecord() {
+        var response =
+                postRecords(
+                        """
+                        {"traceId":"not-a-valid-trace-id-24!","attributes":[
+                          {"key":"unsigned","value":{"intValue":"18446744073709551615"}},
+                          {"key":"exact","value":{"intValue":9007199254740993}},
+                          {"key":"huge","value":{"intValue":1e+30}},
+                          {"key":"nan","value":{"doubleValue":"NaN"}},
+                          {"key":"infinite","value":{"doubleValue":-Infinity}}]}
+                        """);
+        assertThat(text(response)).isEqualTo("{}");
+        assertThat(LOGS.events.getFirst())
+                .containsEntry("trace_id", "not-a-valid-trace-id-24!")
+                .containsEntry("unsigned", "18446744073709551615")
+                .containsEntry("exact", 9007199254740993L)
+                .containsEntry("huge", 1e30)
+                .containsEntry("nan", "NaN")
+                .containsEntry("infinite", "-Infinity");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "{\"timeUnixNano\":\"soon\"}", "{\"body\":\"}\"}", "{\"x\":DEEP}", "{x}"})
+    void aBadOtlpJsonRecordFailsAlone(String template) {
+        String bad = template.replace("DEEP", "[".repeat(100) + "]".repeat(100));
+        var response = postRecords("{\"eventName\":\"a\"}," + bad + ",{\"eventName\":\"b\"}");
+        assertThat(body(response).at("/partialSuccess/rejectedLogRecords").asString()).isEqualTo("1");
+        assertThat(rawLines()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aBadProtobufResourceScopeOrRecordFailsAlone() throws IOException {
+        AnyValue.Builder deep = value();
+        for (int i = 0; i < JsonCursor.DEPTH_MAX; i++)
+            deep = value().setArrayValue(ArrayValue.newBuilder().addValues(deep));
+        var request = ExportLogsServiceRequest.newBuilder();
+        ResourceLogs.Builder oversized = request.addResourceLogsBuilder();
+        oversized.getResourceBuilder()
+                .addAttributes(attribute("a", value().setStringValue("x".repeat(IngestLimits.LINE_BYTES_MAX))));
+        oversized.addScopeLogsBuilder().addLogRecordsBuilder();
+        ResourceLogs.Builder valid = request.addResourceLogsBuilder();
+        ScopeLogs.Builder badScope = valid.addScopeLogsBuilder();
+        badScope.getScopeBuilder().addAttributes(attribute("a", deep));
+        badScope.addLogRecordsBuilder();
+        ScopeLogs.Builder scope = valid.addScopeLogsBuilder();
+        scope.getScopeBuilder().setName("billing").setVersion("2").addAttributes(attribute("n", value().setIntValue(1)));
+        scope.addLogRecordsBuilder().setBody(deep);
+        scope.addLogRecordsBuilder().setEventName("paid").setSeverityNumber(SeverityNumber.SEVERITY_NUMBER_ERROR2);
+
+        var response = send("POST", OTLP, PROTOBUF, request.build().toByteArray());
+
+        assertThat(ExportLogsServiceResponse.parseFrom(response.body()).getPartialSuccess().getRejectedLogRecords()).isEqualTo(3);
+        assertThat(LOGS.events).hasSize(1);
+        assertThat(LOGS.events.getFirst())
+                .containsEntry("event_name", "paid")
+                .containsEntry("severity_number", 18L)
+                .containsEntry("level", "error")
+                .containsEntry("scope.name", "billing")
+                .containsEntry("scope.version", "2")
+                .containsEntry("scope.n", 1L);
     }
 
     @Test

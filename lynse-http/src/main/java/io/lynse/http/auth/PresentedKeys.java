@@ -1,0 +1,54 @@
+package io.lynse.http.auth;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+
+/** Extracts the API key from an {@code Authorization} header. */
+final class PresentedKeys {
+    private static final String HEC_PATH = "/services/collector";
+
+    private PresentedKeys() {}
+
+    /**
+     * Returns each text that can be the key. With the scheme {@code ApiKey}, clients send the key,
+     * the base64 of the key, or the base64 of {@code id:key}.
+     */
+    static List<String> candidates(String path, String authorization) {
+        int space = authorization.indexOf(' ');
+        if (space < 0) return List.of();
+        String credentials = authorization.substring(space + 1);
+        return switch (authorization.substring(0, space).toLowerCase(Locale.ROOT)) {
+            case "bearer" -> List.of(credentials);
+            case "splunk" -> path.startsWith(HEC_PATH) ? List.of(credentials) : List.of();
+            case "basic" -> {
+                String pair = decode(credentials);
+                yield pair == null || !pair.contains(":") ? List.of() : List.of(afterColon(pair));
+            }
+            case "apikey" -> {
+                String decoded = decode(credentials);
+                yield decoded == null
+                        ? List.of(credentials)
+                        : List.of(afterColon(decoded), decoded, credentials);
+            }
+            default -> List.of();
+        };
+    }
+
+    private static String afterColon(String text) {
+        return text.substring(text.indexOf(':') + 1);
+    }
+
+    /** Logstash encodes with the URL-safe alphabet, and other clients with the standard one. */
+    private static @Nullable String decode(String base64) {
+        try {
+            String standard = base64.strip().replace('-', '+').replace('_', '/');
+            return new String(Base64.getDecoder().decode(standard), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notBase64) {
+            return null;
+        }
+    }
+}
