@@ -1,124 +1,157 @@
-"""Sends events with each shipper of docs/guides/shippers.md, and queries them back. Run by shippers.sh."""
+"""Sends events with real shippers, and queries them back. Run by shippers.sh, with the names of checks or none for all.
 
-import json
-import logging
-import shutil
-import subprocess
-import time
-import urllib.request
-from pathlib import Path
-from typing import Any
-
-from elasticsearch import Elasticsearch, helpers
-from opentelemetry.exporter.otlp.proto.http import Compression
-from opentelemetry.exporter.otlp.proto.http.log_exporter import OTLPLogExporter
-from opentelemetry.sdk.logs import LoggerProvider
-from opentelemetry.sdk.logs.export import BatchLogRecordProcessor
-from opentelemetry.sdk.resources import Resource
-from servers import Server, free_ports, scratch
-from splunk_handler import SplunkHandler
-
-KEY = "shipper-check-key"
-COUNT = 1000
-WAIT_SECONDS = 120
-MESSAGES = [f'café "order" n={number}' for number in range(COUNT)]
-
-RSYSLOG_CONFIG = """
-global(workDirectory="{folder}")
-module(load="imfile")
-input(type="imfile" file="{folder}/app.log" tag="app")
-
-module(load="omelasticsearch")
-template(name="lynse" type="list" option.jsonf="on") {{
-  property(outname="@timestamp" name="timereported" dateFormat="rfc3339" format="jsonf")
-  property(outname="host" name="hostname" format="jsonf")
-  property(outname="source" name="programname" format="jsonf")
-  property(outname="level" name="syslogseverity-text" format="jsonf")
-  property(outname="message" name="msg" format="jsonf")
-}}
-action(type="omelasticsearch" server="127.0.0.1" serverport="{port}"
-       template="lynse" searchIndex="syslog" bulkmode="on"
-       uid="lynse" pwd="{key}" errorFile="{folder}/rsyslog-errors.json"
-       queue.type="linkedlist" queue.dequeueBatchSize="300" action.resumeRetryCount="-1")
+Each shipper runs with its defaults, and with the configuration that it reads from docs/guides/shippers.md. The shippers'
+key has only the role `write`.
 """
 
+import logging
+import shutil
+import sys
+import time
+import traceback
+from typing import Any
 
-def query(uri: str, index: str) -> list[dict[str, Any]]:
-    body = json.dumps({"q": f"from {index}", "limit": 2 * COUNT}).encode()
-    headers = {"Authorization": f"Bearer {KEY}", "Content-Type": "application/json"}
-    with urllib.request.urlopen(urllib.request.Request(f"{uri}/api/v1/query", body, headers), timeout=60) as response:
-        return json.load(response)["data"]["events"]
-
-
-def verify(uri: str, index: str, message_field: str, expected: dict[str, Any]) -> None:
-    """Waits for the events, and checks that each message is stored once, with the expected fields."""
-    deadline = time.monotonic() + WAIT_SECONDS
-    while len(events := query(uri, index)) < COUNT and time.monotonic() < deadline:
-        time.sleep(0.2)
-    assert sorted(event[message_field] for event in events) == sorted(MESSAGES), (index, len(events), events[:1])
-    for event in events:
-        assert expected.items() <= event.items(), (expected, event)
-    print(f"{index}: {len(events)} events, such as {events[0]}")
-
-
-def check_rsyslog(uri: str, port: int, folder: Path) -> None:
-    (folder / "app.log").write_text("\n".join(MESSAGES) + "\n", encoding="utf-8")
-    config = folder / "rsyslog.conf"
-    config.write_text(RSYSLOG_CONFIG.format(folder=folder, port=port, key=KEY))
-    with subprocess.Popen(["rsyslogd", "-n", "-f", config, "-i", "NONE"]) as rsyslog:
-        try:
-            verify(uri, "syslog", "message", {"_source": "app", "level": "notice"})
-        finally:
-            rsyslog.terminate()
-    errors = folder / "rsyslog-errors.json"
-    assert not errors.exists(), errors.read_text()[:2000]
+import elasticsearch.helpers
+import opensearchpy.helpers
+import shipper_programs
+from opentelemetry._logs import SeverityNumber
+from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
+from opentelemetry.instrumentation.logging.handler import LoggingHandler
+from opentelemetry.sdk._logs import LoggerProvider
+from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
+from servers import Server, free_ports, scratch
+from shipper_target import (
+    COUNT,
+    READ_KEY,
+    SENT_TIME,
+    STORED_TIME,
+    WRITE_KEY,
+    Target,
+    messages,
+)
 
 
-def check_elasticsearch(uri: str) -> None:
-    client = Elasticsearch(uri, basic_auth=("lynse", KEY), http_compress=True)
+def run_guide(target: Target, heading: str) -> dict[str, Any]:
+    """Runs an example of the guide, and returns its variables."""
+    variables: dict[str, Any] = {}
+    exec(target.guide(heading), variables)  # noqa: S102
+    return variables
+
+
+def check_document_client(target: Target, client: Any, helpers: Any, name: str) -> None:
+    """Uses the calls that the Elasticsearch and OpenSearch clients share."""
+
+    def documents(marker: str) -> list[dict[str, Any]]:
+        return [{"@timestamp": SENT_TIME, "host": {"name": "web-01"}, "message": text} for text in messages(marker)]
+
     assert client.ping()
     assert client.info()["version"]["number"] == "8.15.0"
+    assert client.indices.create(index="app")["acknowledged"]
     assert client.indices.exists(index="app")
-    documents = ({"@timestamp": "2025-01-15T08:00:00.543Z", "host": {"name": "web-01"}, "message": text} for text in MESSAGES)
-    assert helpers.bulk(client, documents, index="app", max_retries=5) == (COUNT, [])
+    first, second, *others = documents(f"{name}index")
+    assert client.index(index="app", id=f"{name} 1", body=first)["_id"] == f"{name} 1"
+    assert client.create(index="app", id=f"{name}-2", body=second)["result"] == "created"
+    for document in others:
+        assert client.index(index="app", body=document)["result"] == "created"
+    assert helpers.bulk(client, documents(f"{name}bulk"), index="app") == (COUNT, [])
     stored, errors = helpers.bulk(client, [{"_op_type": "delete", "_index": "app", "_id": "1"}], raise_on_error=False)
     assert stored == 0 and errors[0]["delete"]["status"] == 400, errors
-    verify(uri, "app", "message", {"_time": "2025-01-15T08:00:00.543Z", "host": "web-01"})
+    assert client.indices.refresh(index="app")["_shards"]["failed"] == 0
+    for marker in (f"{name}index", f"{name}bulk"):
+        target.verify("app", marker, {"_time": STORED_TIME, "host": "web-01"})
 
 
-def check_opentelemetry(uri: str) -> None:
-    headers = {"Authorization": f"Bearer {KEY}", "X-Index": "otel"}
-    exporter = OTLPLogExporter(endpoint=f"{uri}/v1/logs", headers=headers, compression=Compression.Gzip)
-    provider = LoggerProvider(resource=Resource.create({"service.name": "shop", "host.name": "web-01"}))
+def check_elasticsearch(target: Target) -> None:
+    client = elasticsearch.Elasticsearch(target.uri, api_key=("id", WRITE_KEY))
+    check_document_client(target, client, elasticsearch.helpers, "elasticdefaults")
+    client = run_guide(target, "Elasticsearch client for Python")["client"]
+    check_document_client(target, client, elasticsearch.helpers, "elasticguide")
+    client.index(index="zone", document={"@timestamp": "2025-01-15T09:00:00.543", "message": "local time"})
+    assert [event["_time"] for event in target.query("from zone")] == [STORED_TIME]
+
+
+def check_opensearch(target: Target) -> None:
+    client = opensearchpy.OpenSearch(target.uri, http_auth=("lynse", WRITE_KEY))
+    check_document_client(target, client, opensearchpy.helpers, "opensearchdefaults")
+    client = run_guide(target, "OpenSearch client for Python")["client"]
+    check_document_client(target, client, opensearchpy.helpers, "opensearchguide")
+
+
+def log_exceptions(logger: logging.Logger, marker: str) -> None:
+    for message in messages(marker):
+        try:
+            raise ValueError("the basket is empty")
+        except ValueError:
+            logger.exception(message, extra={"attempt": 3})
+
+
+def check_opentelemetry(target: Target) -> None:
+    start = time.time()
+    provider = LoggerProvider()
+    exporter = OTLPLogExporter(endpoint=f"{target.uri}/v1/logs", headers={"Authorization": f"Bearer {WRITE_KEY}"})
     provider.add_log_record_processor(BatchLogRecordProcessor(exporter))
-    logger = provider.get_logger("shop")
-    for message in MESSAGES:
-        logger.emit(body=message, severity_text="WARN", attributes={"attempt": 3})
+    for message in messages("otelemit"):
+        provider.get_logger("billing", "2.1").emit(
+            body=message, timestamp=1_736_928_000_543_000_000, severity_number=SeverityNumber.ERROR, event_name="order.failed"
+        )
+    logger = logging.getLogger("defaults")
+    logger.addHandler(LoggingHandler(logger_provider=provider))
+    log_exceptions(logger, "oteldefaults")
     provider.shutdown()
-    verify(uri, "otel", "_raw", {"_source": "shop", "host": "web-01", "level": "warn", "attempt": 3})
+    # The default resource has no host.
+    scope = {"scope.name": "billing", "scope.version": "2.1"}
+    target.verify("main", "otelemit", scope | {"_time": STORED_TIME, "level": "error", "event_name": "order.failed"})
+    exception = {"level": "error", "severity_number": 17, "attempt": 3, "exception.type": "ValueError"}
+    target.verify("main", "oteldefaults", exception | {"scope.name": "defaults"}, since=start)
+
+    guide = run_guide(target, "OpenTelemetry for Python")
+    log_exceptions(guide["logger"], "otelguide")
+    guide["provider"].shutdown()
+    guide["logger"].handlers.clear()
+    target.verify("otel", "otelguide", exception | {"_source": "shop", "host": "web-01"}, since=start)
+    assert len(target.query('from otel "the basket is empty"')) == COUNT
 
 
-def check_splunk(uri: str, port: int) -> None:
-    handler = SplunkHandler(host="127.0.0.1", port=port, protocol="http", verify=False, token=KEY, index="hec", hostname="web-01", source="shop")
-    logger = logging.getLogger("shop")
-    logger.addHandler(handler)
-    for message in MESSAGES:
-        logger.warning(message)
-    handler.force_flush()
-    verify(uri, "hec", "_raw", {"_source": "shop", "host": "web-01"})
+def check_splunk_handler(target: Target) -> None:
+    start = time.time()
+    guide = run_guide(target, "splunk-handler for Python")
+    for message in [*messages("splunkhandler"), ""]:
+        guide["logger"].warning(message)
+    guide["handler"].force_flush()
+    guide["logger"].handlers.clear()
+    target.verify("hec", "splunkhandler", {"_source": "shop", "host": "web-01"}, since=start)
+
+
+CHECKS = {
+    "elasticsearch": check_elasticsearch,
+    "opensearch": check_opensearch,
+    "opentelemetry": check_opentelemetry,
+    "splunk-handler": check_splunk_handler,
+    "rsyslog-defaults": shipper_programs.check_rsyslog_defaults,
+    "rsyslog-guide": shipper_programs.check_rsyslog_guide,
+    "syslog-ng-defaults": shipper_programs.check_syslog_ng_defaults,
+    "syslog-ng-guide": shipper_programs.check_syslog_ng_guide,
+    "docker": shipper_programs.check_docker,
+}
 
 
 def main() -> None:
-    folder = scratch()
-    port = free_ports(1)[0]
-    server = Server("node", folder, "server", "--host", "127.0.0.1", "--port", str(port), "--data-dir", "./data", "--api-key", KEY)
-    uri = server.await_ready().uri
-    check_elasticsearch(uri)
-    check_opentelemetry(uri)
-    check_splunk(uri, port)
-    check_rsyslog(uri, port, folder)
+    checks = {name: CHECKS[name] for name in sys.argv[1:] or CHECKS}
+    target = Target(free_ports(1)[0], scratch())
+    (target.folder / "keys").write_text(f"shipper write {WRITE_KEY}\nreader read {READ_KEY}\n")
+    options = ["--host", "127.0.0.1", "--port", str(target.port), "--data-dir", "./data", "--api-keys-file", "./keys"]
+    server = Server("node", target.folder, "server", *options).await_ready()
+    failed = []
+    for name, check in checks.items():
+        try:
+            check(target)
+        except AssertionError:
+            traceback.print_exc()
+            failed.append(name)
     server.stop()
-    shutil.rmtree(folder)
+    if failed:
+        raise SystemExit(f"Failed: {', '.join(failed)}. The files are in {target.folder}.")
+    shutil.rmtree(target.folder)
     print("All shippers delivered their events.")
 
 

@@ -68,7 +68,11 @@ public final class AccessPolicy {
 
     private static Map<String, Access> routes() {
         var routes = new HashMap<String, Access>();
-        add(routes, Access.PUBLIC, "GET", "/services/collector/health /services/collector/health/1.0");
+        add(
+                routes,
+                Access.PUBLIC,
+                "GET",
+                "/services/collector/health /services/collector/health/1.0");
         // The Python client calls these to connect, open a collection, generate ids and close.
         add(routes, Access.ANY, "GET", "/list_databases /openapi.json");
         add(

@@ -17,15 +17,13 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
  * Authenticates a request, applies the {@link AccessPolicy} and writes the {@link AuditLog}. The
- * key is a bearer token, the HTTP Basic password, or an Elasticsearch {@code ApiKey}. The Splunk HEC routes also accept {@code
- * Authorization: Splunk KEY}.
+ * key is a bearer token, the HTTP Basic password, or an Elasticsearch {@code ApiKey}. The Splunk
+ * HEC routes also accept {@code Authorization: Splunk KEY}.
  */
 public final class ApiKeyFilter implements Filter {
 

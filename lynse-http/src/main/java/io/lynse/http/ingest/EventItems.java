@@ -1,11 +1,11 @@
 package io.lynse.http.ingest;
 
-import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.extract.EpochTimes;
 import io.lynse.query.extract.FieldExtractor;
 import io.lynse.query.extract.JsonCursor;
+import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.query.extract.LineParser;
 
 import org.jspecify.annotations.Nullable;
@@ -170,7 +170,8 @@ public final class EventItems {
             if (given == EpochTimes.NONE) {
                 refuse(
                         Cause.INVALID_DATA,
-                        "time must be an epoch number or a timestamp between the years 1678 and 2261");
+                        "time must be an epoch number or a timestamp between the years 1678 and"
+                            + " 2261");
                 return;
             }
             // A client with a numeric time member sends 0 if the time is not set.

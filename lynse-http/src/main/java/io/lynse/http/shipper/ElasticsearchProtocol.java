@@ -1,18 +1,13 @@
 package io.lynse.http.shipper;
 
-import io.lynse.http.auth.AccessPolicy;
-import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.function.Function;
-import io.lynse.http.ingest.EventOrigin;
-import io.lynse.http.auth.ElasticsearchPaths;
 import static io.lynse.http.shipper.ShipperProtocol.constant;
 import static io.lynse.http.shipper.ShipperProtocol.sendJson;
 
+import io.lynse.http.auth.AccessPolicy;
+import io.lynse.http.auth.ElasticsearchPaths;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.LogErrors.LogError;
+import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestService;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,8 +20,13 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Serves Elasticsearch's bulk and index APIs, and the routes that clients call around them. */
 final class ElasticsearchProtocol implements ShipperProtocol {
@@ -82,13 +82,28 @@ final class ElasticsearchProtocol implements ShipperProtocol {
         routes =
                 List.of(
                         new Route(WRITE_METHODS, ElasticsearchPaths.BULK, this::bulk),
-                        new Route(WRITE_METHODS, ElasticsearchPaths.DOCUMENT, path -> document(path, false)),
-                        new Route(WRITE_METHODS, ElasticsearchPaths.NEW_DOCUMENT, path -> document(path, true)),
+                        new Route(
+                                WRITE_METHODS,
+                                ElasticsearchPaths.DOCUMENT,
+                                path -> document(path, false)),
+                        new Route(
+                                WRITE_METHODS,
+                                ElasticsearchPaths.NEW_DOCUMENT,
+                                path -> document(path, true)),
                         new Route(WRITE_METHODS, ElasticsearchPaths.TYPED_BULK, this::bulk),
-                        new Route(WRITE_METHODS, ElasticsearchPaths.TYPED_DOCUMENT, path -> document(path, false)),
+                        new Route(
+                                WRITE_METHODS,
+                                ElasticsearchPaths.TYPED_DOCUMENT,
+                                path -> document(path, false)),
                         new Route(WRITE_METHODS, ElasticsearchPaths.INDEX_SETUP, _ -> ACKNOWLEDGED),
-                        new Route(Set.of("POST", "GET", "HEAD"), ElasticsearchPaths.REFRESH, _ -> REFRESHED),
-                        new Route(Set.of("PUT"), ElasticsearchPaths.CREATE_INDEX, ElasticsearchProtocol::createIndex));
+                        new Route(
+                                Set.of("POST", "GET", "HEAD"),
+                                ElasticsearchPaths.REFRESH,
+                                _ -> REFRESHED),
+                        new Route(
+                                Set.of("PUT"),
+                                ElasticsearchPaths.CREATE_INDEX,
+                                ElasticsearchProtocol::createIndex));
     }
 
     @Override
@@ -97,7 +112,8 @@ final class ElasticsearchProtocol implements ShipperProtocol {
         String path = prefixed ? fullPath.substring(PREFIX.length()) : fullPath;
         if (path.endsWith("/")) path = path.substring(0, path.length() - 1);
         // Most requests end here. PUT /search is a wrong method, and not the creation of an index.
-        if (WRITE_METHODS.contains(method) && !prefixed && AccessPolicy.isFixedRoute(path)) return null;
+        if (WRITE_METHODS.contains(method) && !prefixed && AccessPolicy.isFixedRoute(path))
+            return null;
         for (Route route : routes) {
             if (!route.methods().contains(method)) continue;
             Matcher match = route.path().matcher(path);
@@ -130,7 +146,11 @@ final class ElasticsearchProtocol implements ShipperProtocol {
             var created = new LinkedHashMap<String, Object>();
             created.put("acknowledged", true);
             created.put("shards_acknowledged", true);
-            created.put("index", EventOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM).withIndex(index).stream());
+            created.put(
+                    "index",
+                    EventOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM)
+                            .withIndex(index)
+                            .stream());
             send(response, created);
         };
     }

@@ -1,8 +1,5 @@
 package io.lynse.http.shipper;
 
-import java.security.SecureRandom;
-import io.lynse.http.ingest.EventItems.Refusal;
-import io.lynse.http.ingest.EventItems.Cause;
 import static io.lynse.http.shipper.ShipperProtocol.constant;
 import static io.lynse.http.shipper.ShipperProtocol.sendJson;
 
@@ -12,6 +9,8 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.BodyScanner;
 import io.lynse.http.ingest.EventItems;
+import io.lynse.http.ingest.EventItems.Cause;
+import io.lynse.http.ingest.EventItems.Refusal;
 import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestProtocol;
@@ -31,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.HttpRequestHandler;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,8 +39,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Serves Splunk's HTTP Event Collector (HEC).
  *
  * <p>If any event of a request is stored, the status is 200, and the body reports the first refused
- * event. Splunk answers 400 instead. After that status, Docker's driver would send the stored events
- * again without end, and Fluent Bit and Vector would count them as lost.
+ * event. Splunk answers 400 instead. After that status, Docker's driver would send the stored
+ * events again without end, and Fluent Bit and Vector would count them as lost.
  */
 final class HecProtocol implements ShipperProtocol {
     private static final String PREFIX = "/services/collector";
@@ -59,7 +59,8 @@ final class HecProtocol implements ShipperProtocol {
     private final IngestService ingest;
 
     /** Starts at random, because a client tracks the ids of all nodes and restarts in one table. */
-    private final AtomicLong nextAckId = new AtomicLong(new SecureRandom().nextLong(FIRST_ACK_ID_BOUND));
+    private final AtomicLong nextAckId =
+            new AtomicLong(new SecureRandom().nextLong(FIRST_ACK_ID_BOUND));
 
     /** HEC's results for a request whose body was read. */
     private enum Status {
@@ -122,7 +123,9 @@ final class HecProtocol implements ShipperProtocol {
         try {
             readItems(body, items);
         } catch (JsonSyntaxException truncated) {
-            items.refuse(Cause.INVALID_DATA, truncated.getMessage() + "; the rest of the body is not stored");
+            items.refuse(
+                    Cause.INVALID_DATA,
+                    truncated.getMessage() + "; the rest of the body is not stored");
         }
         commit(request, items.firstRefusal(), http, response);
     }
@@ -168,7 +171,8 @@ final class HecProtocol implements ShipperProtocol {
         boolean stored = failure == null || request.accepted() > 0;
         boolean acknowledged = stored && hasChannel(http);
         Status status = failure == null ? Status.SUCCESS : Status.of(refusal);
-        // Splunk's Kafka connector, which always names a channel, repeats a batch unless the code is 0.
+        // Splunk's Kafka connector, which always names a channel, repeats a batch unless the code
+        // is 0.
         JsonOut body = open(status.text, acknowledged ? Status.SUCCESS.code : status.code);
         if (refusal != null) body.raw(",\"invalid-event-number\":").number(refusal.position());
         if (acknowledged) body.raw(",\"ackId\":").number(nextAckId.getAndIncrement());

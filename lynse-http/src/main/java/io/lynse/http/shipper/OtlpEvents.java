@@ -1,12 +1,10 @@
 package io.lynse.http.shipper;
 
-import java.util.List;
-import io.lynse.error.LynseException;
-import io.lynse.error.LynseError;
-import io.lynse.query.extract.JsonSyntaxException;
 import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.http.codec.JsonOut;
-import io.lynse.http.error.LogErrors;
 import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestRequest;
@@ -14,12 +12,14 @@ import io.lynse.http.ingest.TextSlice;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.extract.FieldExtractor;
+import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.query.extract.LineParser;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -119,7 +119,8 @@ final class OtlpEvents {
                         resource.text("resource.service.name", defaults.source()),
                         defaults.sourceType());
         fallbackHost = null;
-        for (String name : FALLBACK_HOSTS.reversed()) fallbackHost = resource.text(name, fallbackHost);
+        for (String name : FALLBACK_HOSTS.reversed())
+            fallbackHost = resource.text(name, fallbackHost);
     }
 
     /** Starts records that have no scope. */
@@ -155,7 +156,8 @@ final class OtlpEvents {
         } catch (LynseException overBudget) {
             // If a small record does not fit, the cause is the size of the request.
             if (encodedBytes <= IngestLimits.LINE_BYTES_MAX
-                    || !(overBudget.error() instanceof LynseError.PayloadTooLarge)) throw overBudget;
+                    || !(overBudget.error() instanceof LynseError.PayloadTooLarge))
+                throw overBudget;
             request.fail("the record exceeds the memory budget of a request");
             return;
         }

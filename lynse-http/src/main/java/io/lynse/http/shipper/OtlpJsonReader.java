@@ -1,7 +1,7 @@
 package io.lynse.http.shipper;
 
-import io.lynse.http.shipper.JsonOutline.ElementHandler;
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.http.shipper.JsonOutline.ElementHandler;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
 
@@ -61,7 +61,9 @@ final class OtlpJsonReader {
         readGroup(
                 json,
                 "resource",
-                text -> events.startResource(text.length(), () -> attributes(text.json(), "attributes")),
+                text ->
+                        events.startResource(
+                                text.length(), () -> attributes(text.json(), "attributes")),
                 "scopeLogs",
                 list -> readScopeLogs(list, events));
     }

@@ -1,6 +1,5 @@
 package io.lynse.http.shipper;
 
-import io.opentelemetry.proto.common.v1.InstrumentationScope;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
@@ -9,6 +8,7 @@ import io.lynse.query.extract.JsonCursor;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
 import io.opentelemetry.proto.common.v1.ArrayValue;
+import io.opentelemetry.proto.common.v1.InstrumentationScope;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.common.v1.KeyValueList;
 import io.opentelemetry.proto.logs.v1.LogRecord;
@@ -86,8 +86,10 @@ final class OtlpProtobufReader {
         CodedInputStream in = open(message);
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
-                case (InstrumentationScope.NAME_FIELD_NUMBER << 3) | BYTES -> name = in.readString();
-                case (InstrumentationScope.VERSION_FIELD_NUMBER << 3) | BYTES -> version = in.readString();
+                case (InstrumentationScope.NAME_FIELD_NUMBER << 3) | BYTES ->
+                        name = in.readString();
+                case (InstrumentationScope.VERSION_FIELD_NUMBER << 3) | BYTES ->
+                        version = in.readString();
                 case (InstrumentationScope.ATTRIBUTES_FIELD_NUMBER << 3) | BYTES ->
                         readAttribute(in.readByteBuffer(), attributes, 0);
                 default -> in.skipField(tag);

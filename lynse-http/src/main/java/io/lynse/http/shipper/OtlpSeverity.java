@@ -20,7 +20,9 @@ final class OtlpSeverity {
         return LEVELS.get((int) (number - 1) / NUMBERS_PER_LEVEL);
     }
 
-    /** Returns the number of a name such as {@code SEVERITY_NUMBER_WARN2}, or 0 if it is unknown. */
+    /**
+     * Returns the number of a name such as {@code SEVERITY_NUMBER_WARN2}, or 0 if it is unknown.
+     */
     static int number(String enumName) {
         String name = enumName.toLowerCase(Locale.ROOT);
         if (name.startsWith(ENUM_PREFIX)) name = name.substring(ENUM_PREFIX.length());

@@ -283,7 +283,8 @@ class IngestRoutesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"null", "-1.5", "\"] \\\" {\"", "[[\"]\"],{\"a\":[]}]", "{\"event\":a}"})
+    @ValueSource(
+            strings = {"null", "-1.5", "\"] \\\" {\"", "[[\"]\"],{\"a\":[]}]", "{\"event\":a}"})
     void anElementThatIsNoItemFailsAlone(String element) {
         var response = LOGS.post(ITEMS, "[{\"event\":\"a\"}, " + element + " ,{\"event\":\"b\"}]");
         assertThat(body(response).at("/data/failed").asInt()).isEqualTo(1);

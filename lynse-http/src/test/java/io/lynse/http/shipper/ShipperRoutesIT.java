@@ -1,9 +1,5 @@
 package io.lynse.http.shipper;
 
-import io.lynse.query.extract.JsonCursor;
-import io.opentelemetry.proto.logs.v1.SeverityNumber;
-import io.opentelemetry.proto.logs.v1.ScopeLogs;
-import java.util.Base64;
 import static io.lynse.http.TestServer.body;
 import static io.lynse.http.TestServer.text;
 
@@ -15,6 +11,7 @@ import com.google.rpc.Status;
 import io.lynse.error.LynseError;
 import io.lynse.http.ingest.IngestFixture;
 import io.lynse.http.ingest.IngestLimits;
+import io.lynse.query.extract.JsonCursor;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 import io.opentelemetry.proto.common.v1.AnyValue;
@@ -23,6 +20,8 @@ import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.common.v1.KeyValueList;
 import io.opentelemetry.proto.logs.v1.LogRecord;
 import io.opentelemetry.proto.logs.v1.ResourceLogs;
+import io.opentelemetry.proto.logs.v1.ScopeLogs;
+import io.opentelemetry.proto.logs.v1.SeverityNumber;
 
 import org.apache.catalina.connector.Connector;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -193,9 +193,14 @@ class ShipperRoutesIT {
         "ApiKey,wrong!,false,401",
         "Basic,secret,true,401"
     })
-    void acceptsEachFormOfAnElasticsearchKey(String scheme, String key, boolean encoded, int status) {
-        String sent = encoded ? Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) : key;
-        assertThat(LOGS.post("/_refresh", "", "Authorization", scheme + " " + sent).statusCode()).isEqualTo(status);
+    void acceptsEachFormOfAnElasticsearchKey(
+            String scheme, String key, boolean encoded, int status) {
+        String sent =
+                encoded
+                        ? Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8))
+                        : key;
+        assertThat(LOGS.post("/_refresh", "", "Authorization", scheme + " " + sent).statusCode())
+                .isEqualTo(status);
     }
 
     @Test
@@ -309,7 +314,10 @@ class ShipperRoutesIT {
         String bad =
                 template.replace("DEEP", "[".repeat(100) + "]".repeat(100))
                         .replace("LONG", "x".repeat(IngestLimits.LINE_BYTES_MAX + 1));
-        for (String batch : List.of("{\"event\":\"a\"}%s{\"event\":\"b\"}", "[{\"event\":\"a\"},%s,{\"event\":\"b\"}]")) {
+        for (String batch :
+                List.of(
+                        "{\"event\":\"a\"}%s{\"event\":\"b\"}",
+                        "[{\"event\":\"a\"},%s,{\"event\":\"b\"}]")) {
             LOGS.reset();
             var response = post(HEC, batch.replace("%s", bad));
             assertThat(response.statusCode()).isEqualTo(200);
@@ -323,13 +331,16 @@ class ShipperRoutesIT {
     @Test
     void keepsTheHecEventsBeforeATruncatedOne() {
         var response = post(HEC, "{\"event\":\"a\"}{\"event\"");
-        assertThat(text(response)).isEqualTo("{\"text\":\"Invalid data format\",\"code\":6,\"invalid-event-number\":1}");
+        assertThat(text(response))
+                .isEqualTo(
+                        "{\"text\":\"Invalid data format\",\"code\":6,\"invalid-event-number\":1}");
         assertThat(rawLines()).containsExactly("a");
     }
 
     @Test
     void aLongRawHecLineFailsAlone() {
-        var response = post(HEC + "/raw", "a\n" + "x".repeat(IngestLimits.LINE_BYTES_MAX + 1) + "\nb");
+        var response =
+                post(HEC + "/raw", "a\n" + "x".repeat(IngestLimits.LINE_BYTES_MAX + 1) + "\nb");
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(body(response).get("code").asInt()).isEqualTo(6);
         assertThat(rawLines()).containsExactly("a", "b");
@@ -367,13 +378,19 @@ class ShipperRoutesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"OPTIONS,/event/1.0,200", "GET,/health,200", "HEAD,/health/1.0,200", "POST,/ack,401"})
+    @CsvSource({
+        "OPTIONS,/event/1.0,200",
+        "GET,/health,200",
+        "HEAD,/health/1.0,200",
+        "POST,/ack,401"
+    })
     void onlyTheHecConnectionChecksNeedNoKey(String method, String path, int status) {
         assertThat(LOGS.send(method, HEC + path, new byte[0]).statusCode()).isEqualTo(status);
     }
 
     private static HttpResponse<byte[]> postRecords(String records) {
-        return post(OTLP, "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[" + records + "]}]}]}");
+        return post(
+                OTLP, "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[" + records + "]}]}]}");
     }
 
     @ParameterizedTest
@@ -413,7 +430,9 @@ class ShipperRoutesIT {
                 .containsEntry("scope.name", "billing")
                 .containsEntry("scope.version", "2")
                 .containsEntry("scope.team", "a");
-        assertThat(LOGS.events.get(1)).containsEntry("host", "node").doesNotContainKey("scope.name");
+        assertThat(LOGS.events.get(1))
+                .containsEntry("host", "node")
+                .doesNotContainKey("scope.name");
     }
 
     @Test
@@ -439,11 +458,19 @@ class ShipperRoutesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"7", "{\"timeUnixNano\":\"soon\"}", "{\"body\":\"}\"}", "{\"x\":DEEP}", "{x}"})
+    @ValueSource(
+            strings = {
+                "7",
+                "{\"timeUnixNano\":\"soon\"}",
+                "{\"body\":\"}\"}",
+                "{\"x\":DEEP}",
+                "{x}"
+            })
     void aBadOtlpJsonRecordFailsAlone(String template) {
         String bad = template.replace("DEEP", "[".repeat(100) + "]".repeat(100));
         var response = postRecords("{\"eventName\":\"a\"}," + bad + ",{\"eventName\":\"b\"}");
-        assertThat(body(response).at("/partialSuccess/rejectedLogRecords").asString()).isEqualTo("1");
+        assertThat(body(response).at("/partialSuccess/rejectedLogRecords").asString())
+                .isEqualTo("1");
         assertThat(rawLines()).containsExactly("a", "b");
     }
 
@@ -454,21 +481,34 @@ class ShipperRoutesIT {
             deep = value().setArrayValue(ArrayValue.newBuilder().addValues(deep));
         var request = ExportLogsServiceRequest.newBuilder();
         ResourceLogs.Builder oversized = request.addResourceLogsBuilder();
-        oversized.getResourceBuilder()
-                .addAttributes(attribute("a", value().setStringValue("x".repeat(IngestLimits.LINE_BYTES_MAX))));
+        oversized
+                .getResourceBuilder()
+                .addAttributes(
+                        attribute(
+                                "a",
+                                value().setStringValue("x".repeat(IngestLimits.LINE_BYTES_MAX))));
         oversized.addScopeLogsBuilder().addLogRecordsBuilder();
         ResourceLogs.Builder valid = request.addResourceLogsBuilder();
         ScopeLogs.Builder badScope = valid.addScopeLogsBuilder();
         badScope.getScopeBuilder().addAttributes(attribute("a", deep));
         badScope.addLogRecordsBuilder();
         ScopeLogs.Builder scope = valid.addScopeLogsBuilder();
-        scope.getScopeBuilder().setName("billing").setVersion("2").addAttributes(attribute("n", value().setIntValue(1)));
+        scope.getScopeBuilder()
+                .setName("billing")
+                .setVersion("2")
+                .addAttributes(attribute("n", value().setIntValue(1)));
         scope.addLogRecordsBuilder().setBody(deep);
-        scope.addLogRecordsBuilder().setEventName("paid").setSeverityNumber(SeverityNumber.SEVERITY_NUMBER_ERROR2);
+        scope.addLogRecordsBuilder()
+                .setEventName("paid")
+                .setSeverityNumber(SeverityNumber.SEVERITY_NUMBER_ERROR2);
 
         var response = send("POST", OTLP, PROTOBUF, request.build().toByteArray());
 
-        assertThat(ExportLogsServiceResponse.parseFrom(response.body()).getPartialSuccess().getRejectedLogRecords()).isEqualTo(3);
+        assertThat(
+                        ExportLogsServiceResponse.parseFrom(response.body())
+                                .getPartialSuccess()
+                                .getRejectedLogRecords())
+                .isEqualTo(3);
         assertThat(LOGS.events).hasSize(1);
         assertThat(LOGS.events.getFirst())
                 .containsEntry("event_name", "paid")
