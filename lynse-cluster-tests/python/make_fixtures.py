@@ -3,8 +3,8 @@
 
 Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
-ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip or
-attachments-cluster.zip. The default is all of them.
+ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
+attachments-cluster.zip or event-ids.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -662,6 +662,33 @@ def make_streams(servers: Servers, archive: Path) -> None:
     workload.finish(servers, archive)
 
 
+def make_event_ids(servers: Servers, archive: Path) -> None:
+    """The first half of the ids is in the manifest, and the second half only in the log."""
+    documents: list[str] = []
+
+    def bulk(count: int) -> None:
+        for _ in range(count):
+            n = len(documents)
+            line = json.dumps({"time": 1_800_000_000 + n, "n": n})
+            documents.append(json.dumps({"create": {"_index": "app", "_id": f"id-{n}-é"}}) + "\n" + line + "\n")
+        require(not json.loads(send(NODE_PORT, "/_bulk", "".join(documents[-count:]).encode()))["errors"],
+                "a document was not stored")
+
+    start_log_node(servers)
+    bulk(20)
+    servers.stop()
+    start_log_node(servers)
+    manifests = set(servers.folder.glob("node/**/manifest_*"))
+    bulk(20)
+    request = {"q": "from app"}
+    query = {"path": "/api/v1/query", "request": request,
+             "response": json.loads(send(NODE_PORT, "/api/v1/query", request))["data"]}
+    servers.kill()
+    require(bool(manifests) and manifests == set(servers.folder.glob("node/**/manifest_*")),
+            "the last writes were flushed; run the script again")
+    write_archive(servers.folder, archive, {"events": len(documents), "exchanges": [query], "bulk": "".join(documents)})
+
+
 def make_object_store(servers: Servers, archive: Path) -> None:
     """The backup, the restore point and the data directory hold three successive states."""
     def await_pending_uploads(count: int) -> None:
@@ -698,7 +725,8 @@ def make_object_store(servers: Servers, archive: Path) -> None:
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
-              "attachments-node.zip": make_attachments_node, "attachments-cluster.zip": make_attachments_cluster}
+              "attachments-node.zip": make_attachments_node, "attachments-cluster.zip": make_attachments_cluster,
+              "event-ids.zip": make_event_ids}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -53,6 +53,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have a node and a cluster with attached vectors and blobs. */
     static final List<String> ATTACHMENT_VERSIONS = List.of("v5");
 
+    /** The format versions that have a node whose log events have ids. */
+    static final List<String> EVENT_ID_VERSIONS = List.of("v6");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;

@@ -7,6 +7,7 @@ import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.streams.NumberedEvents;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,22 @@ class ReleasedLogsIT {
         try (Server node =
                 startWithStore("empty", Map.of("lynse.restore.from-backup", "released"))) {
             assertSameDataWithRemoteBlocks(fixture.at("backup"), node);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#EVENT_ID_VERSIONS")
+    void storedIdsStillPreventRepeatedEvents(String version) throws IOException {
+        Fixture fixture = unpackInPlace(version, "event-ids.zip");
+        byte[] bulk =
+                fixture.expected().required("bulk").asString().getBytes(StandardCharsets.UTF_8);
+
+        try (Server node = start("node", Map.of())) {
+            assertSameData(fixture, node);
+
+            assertThat(NumberedEvents.statuses(node.api().send("POST", "/_bulk", Map.of(), bulk)))
+                    .containsOnly(409);
+            assertThat(eventCount(node)).isEqualTo(recordedEventCount(fixture));
         }
     }
 

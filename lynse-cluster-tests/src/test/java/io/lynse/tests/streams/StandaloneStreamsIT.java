@@ -67,8 +67,10 @@ class StandaloneStreamsIT {
             assertThat(
                             statuses(
                                     node,
-                                    "{\"index\":{\"_index\":\"app\",\"_id\":\"60000\"}}\n"
-                                        + "{\"n\":1}\n"))
+"""
+{"index":{"_index":"app","_id":"60000"}}
+{"n":1}
+"""))
                     .as("another document with a stored id")
                     .containsExactly(409);
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, severalParts + 2));
