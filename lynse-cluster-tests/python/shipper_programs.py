@@ -120,18 +120,17 @@ def check_docker(target: Target) -> None:
     defaults = ["--log-driver=splunk", f"--log-opt=splunk-url={target.uri}", f"--log-opt=splunk-token={WRITE_KEY}"]
     guide = shlex.split(target.guide("Docker").replace("\\\n", " "))[2:-1]
     deliveries = [
-        ("dockerinline", "main", defaults, True),
-        ("dockerjson", "main", [*defaults, "--log-opt=splunk-format=json"], True),
-        ("dockerraw", "main", [*defaults, "--log-opt=splunk-format=raw"], False),
-        ("dockerguide", "docker", guide, True),
+        ("dockerinline", "main", defaults),
+        ("dockerjson", "main", [*defaults, "--log-opt=splunk-format=json"]),
+        ("dockerraw", "main", [*defaults, "--log-opt=splunk-format=raw"]),
+        ("dockerguide", "docker", guide),
     ]
     with cat_image(target) as image:
-        for marker, index, options, has_fields in deliveries:
+        for marker, index, options in deliveries:
             start = time.time()
             host = {"host": socket.gethostname()}
             print_in_container(image, options, messages(f"{marker}text"))
             target.verify(index, f"{marker}text", host, since=start)
             lines = [json.dumps({"level": "error", "msg": text}, ensure_ascii=False) for text in messages(f"{marker}fields")]
             print_in_container(image, options, lines)
-            # In the raw format, the container's tag precedes the JSON.
-            target.verify(index, f"{marker}fields", host | ({"level": "error"} if has_fields else {}), since=start)
+            target.verify(index, f"{marker}fields", host | {"level": "error"}, since=start)
