@@ -26,7 +26,7 @@ public final class ElasticsearchPaths {
      * cannot be encoded, and cannot be the first segment of a route or an API version.
      */
     private static final String TYPED_INDEX =
-            "/(?!(?:api|cluster|console|internal|meters|otlp|services|v\\d+)/)"
+            "/(?!(?:api|cluster|console|internal|meters|otlp|query|search|services|v\\d+)/)"
                     + "(?<index>\\.?[A-Za-z0-9][\\w.-]*)";
 
     public static final String BULK = "(?:/(?<index>[^/]+))?/_bulk";

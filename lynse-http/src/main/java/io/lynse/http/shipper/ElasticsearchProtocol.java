@@ -6,6 +6,7 @@ import static io.lynse.http.shipper.ShipperProtocol.sendJson;
 import io.lynse.http.auth.AccessPolicy;
 import io.lynse.http.auth.ElasticsearchPaths;
 import io.lynse.http.codec.JsonOut;
+import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestService;
@@ -135,8 +136,11 @@ final class ElasticsearchProtocol implements ShipperProtocol {
     private HttpRequestHandler document(MatchResult path, boolean createOnly) {
         String index = path.group("index");
         String id = path.group("id");
-        return (request, response) ->
-                new DocumentExchange(ingest, request, index, id, createOnly).serve(response);
+        return (request, response) -> {
+            String operation = new QueryParameters(request.getQueryString()).textOrNull("op_type");
+            boolean creates = createOnly || "create".equals(operation);
+            new DocumentExchange(ingest, request, index, id, creates).serve(response);
+        };
     }
 
     /** Only validates the name, because a stream is created by its first event. */

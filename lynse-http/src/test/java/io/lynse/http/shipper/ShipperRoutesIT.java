@@ -142,6 +142,7 @@ class ShipperRoutesIT {
         "GET,/app/_doc/1",
         "POST,/v1/log",
         "POST,/v2/logs",
+        "POST,/query/logs",
         "POST,/ingest/raw",
         "POST,/service/collector/event",
         "POST,/cluster/events",
