@@ -185,7 +185,7 @@ final class ForeignSyntax {
                     hint(TERM, "[!-][\\p{L}\"(]", "a negation", "Write NOT WORD."),
                     hint(TERM, "\\+[\\p{L}\"(]|&" + END + "|[^\\s\"]*&&", "an operator", LOGIC),
                     hint(TERM, "--|#\\s", "a comment", COMMENT),
-                    hint(EnumSet.of(Role.TERM, Role.VALUE), "'", "a string", QUOTES),
+                    hint(EnumSet.of(Role.TERM, Role.VALUE), "['‘“„]", "a string", QUOTES),
                     hint(TERM, "(?i)is\\s+(?:not\\s+)?null" + END, "a null test", NULLS),
                     hint(TERM, "(?i)between\\s+\\S+\\s+and\\s", "a range", RANGE),
                     hint(

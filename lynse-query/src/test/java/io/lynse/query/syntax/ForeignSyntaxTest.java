@@ -95,6 +95,7 @@ class ForeignSyntaxTest {
     static Stream<String> doubtful() {
         return """
         ^level:error
+               ^“disk full”
         error ^-debug
         error ^!debug
         level=^'error'
