@@ -223,6 +223,17 @@ class LogCommandsIT {
                 .isEqualTo(Map.of("q", "a", "from", "-15m", "to", "-1m", "limit", 1));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--limit=1", "--all"})
+    void queryPrintsHintsOnStandardError(String option) {
+        String meta = "{\"hints\":[{\"message\":\"No field.\",\"suggestion\":\"Try b.\"}]}";
+        respond(QUERY, 200, "{\"data\":{\"events\":[],\"total\":0},\"meta\":" + meta + "}");
+        respond(STREAM, 200, "{\"__meta\":" + meta + "}\n");
+        assertThat(run("query", "a=1", option, "--format", "json")).isZero();
+        assertThat(out.toString()).isEmpty();
+        assertThat(err.toString().lines()).contains("Hint: No field. Try b.");
+    }
+
     @Test
     void queryPrintsAnAggregateAsJsonLines() {
         respond(

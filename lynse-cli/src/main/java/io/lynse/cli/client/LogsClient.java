@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,15 +129,20 @@ public final class LogsClient implements AutoCloseable {
         }
     }
 
-    /** Runs a query and returns the {@code data} of the response. */
+    /** Runs a query and returns the response, with its {@code data} and {@code meta}. */
     public JsonNode query(Map<String, ?> parameters) {
-        return data(post("/query", parameters));
+        try {
+            return envelope(send(post("/query", parameters)));
+        } catch (IOException failure) {
+            throw LogRequestException.ofConnection(base, failure);
+        }
     }
 
     /**
      * Runs a query without a limit, and passes each row to {@code rows} until that returns false.
+     * Returns the {@code __meta} of a complete result, and otherwise a missing node.
      */
-    public void stream(Map<String, ?> parameters, Predicate<JsonNode> rows) {
+    public JsonNode stream(Map<String, ?> parameters, Predicate<JsonNode> rows) {
         try (var lines =
                 new ResponseLines(send(post("/query/stream", parameters)).body(), QUERY_TIMEOUT)) {
             while (true) {
@@ -144,11 +150,11 @@ public final class LogsClient implements AutoCloseable {
                 if (line.isEmpty()) continue;
                 JsonNode row = parse(line);
                 // The value of a field is never an object, so a row cannot imitate these two.
-                if (row.path("__meta").isObject()) return;
+                if (row.path("__meta").isObject()) return row.path("__meta");
                 if (row.path("__error").isObject()) {
                     throw LogRequestException.ofStreamError(row.path("__error"));
                 }
-                if (!rows.test(row)) return;
+                if (!rows.test(row)) return MissingNode.getInstance();
             }
         } catch (IOException failure) {
             throw LogRequestException.ofConnection(base, failure);
@@ -193,14 +199,6 @@ public final class LogsClient implements AutoCloseable {
     private HttpRequest.Builder request(String path, Duration timeout) {
         var builder = HttpRequest.newBuilder(base.resolve("/api/v1" + path)).timeout(timeout);
         return apiKey == null ? builder : builder.header("Authorization", "Bearer " + apiKey);
-    }
-
-    private JsonNode data(HttpRequest request) {
-        try {
-            return envelope(send(request)).path("data");
-        } catch (IOException failure) {
-            throw LogRequestException.ofConnection(base, failure);
-        }
     }
 
     private JsonNode envelope(HttpResponse<InputStream> response) throws IOException {

@@ -48,7 +48,7 @@ final class LogDemo {
         }
         progress.done("Loaded %,d generated log events".formatted(EVENTS));
         for (String query : QUERIES) {
-            ResultRows result = ResultRows.of(client.query(Map.of("q", query)));
+            ResultRows result = ResultRows.of(client.query(Map.of("q", query)).path("data"));
             var table = new StringWriter();
             try (var printer = new TablePrinter(new PrintWriter(table), result.columns())) {
                 result.rows().forEach(printer::print);

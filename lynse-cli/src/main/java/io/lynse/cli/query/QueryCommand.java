@@ -3,6 +3,7 @@ package io.lynse.cli.query;
 import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
+import io.lynse.cli.client.TerminalText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -83,10 +86,12 @@ public final class QueryCommand implements Callable<Integer> {
         Map<String, Object> parameters = parameters();
         try (LogsClient client = connection.connect(spec.commandLine())) {
             if (rowsMax > PAGE_ROWS) {
-                printStream(client, parameters, rowsMax);
+                printHints(printStream(client, parameters, rowsMax));
             } else {
                 parameters.put("limit", rowsMax);
-                printPage(ResultRows.of(client.query(parameters)));
+                JsonNode response = client.query(parameters);
+                printPage(ResultRows.of(response.path("data")));
+                printHints(response.path("meta"));
             }
         } catch (LogRequestException failure) {
             throw QueryText.withMarker(failure, query);
@@ -110,22 +115,34 @@ public final class QueryCommand implements Callable<Integer> {
         }
     }
 
-    private void printStream(LogsClient client, Map<String, Object> parameters, long rowsMax) {
+    /** Returns the {@code meta} of the result. */
+    private JsonNode printStream(LogsClient client, Map<String, Object> parameters, long rowsMax) {
         var received = new AtomicLong();
+        JsonNode meta;
         try (RowPrinter printer = format.printer(out(), List.of())) {
-            client.stream(
-                    parameters,
-                    row -> {
-                        if (received.incrementAndGet() > rowsMax) return false;
-                        printer.print(row);
-                        // checkError flushes, so it is not called for every row.
-                        return received.get() % PAGE_ROWS != 0 || !out().checkError();
-                    });
+            meta =
+                    client.stream(
+                            parameters,
+                            row -> {
+                                if (received.incrementAndGet() > rowsMax) return false;
+                                printer.print(row);
+                                // checkError flushes, so it is not called for every row.
+                                return received.get() % PAGE_ROWS != 0 || !out().checkError();
+                            });
         }
         if (received.get() > rowsMax) {
             note("Showing the first %d rows. Use --all for more.".formatted(rowsMax));
         } else if (received.get() == 0) {
             note("No results.");
+        }
+        return meta;
+    }
+
+    private void printHints(JsonNode meta) {
+        for (JsonNode hint : meta.path("hints")) {
+            String text =
+                    hint.path("message").asString("") + " " + hint.path("suggestion").asString("");
+            note("Hint: " + TerminalText.escape(text));
         }
     }
 
