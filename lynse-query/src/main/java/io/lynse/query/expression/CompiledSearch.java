@@ -49,6 +49,13 @@ public final class CompiledSearch {
             case SearchCondition.Not(var operand) -> compile(operand).negate();
             case SearchCondition.Text(String text) ->
                     onText(text, WildcardPattern.of("*" + CaseFolding.fold(text) + "*")::matches);
+            case SearchCondition.ExactText(String text) ->
+                    onExactText(text, WildcardPattern.of("*" + text + "*")::matches);
+            case SearchCondition.Holds(var expression) -> {
+                CompiledExpression test = CompiledExpression.of(expression);
+                fields.addAll(test.fields());
+                yield test::isTrue;
+            }
             case SearchCondition.Term(String token) -> onText(token, term(CaseFolding.fold(token)));
             case SearchCondition.FieldIn(String field, var values) ->
                     onField(field, equalsAny(values));
@@ -68,8 +75,11 @@ public final class CompiledSearch {
     }
 
     private Predicate<FieldLookup> onText(String searched, Predicate<String> foldedTest) {
+        return onExactText(searched, text -> foldedTest.test(CaseFolding.fold(text)));
+    }
+
+    private Predicate<FieldLookup> onExactText(String searched, Predicate<String> test) {
         fields.add(LogEvent.RAW);
-        Predicate<String> test = text -> foldedTest.test(CaseFolding.fold(text));
         // Text with an escape may be a copy of a line as it was sent.
         boolean alsoAsSent = EscapeDecoder.mayHaveEscapes(searched);
         Predicate<Object> valueTest =

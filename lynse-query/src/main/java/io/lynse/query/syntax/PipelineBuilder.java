@@ -89,10 +89,9 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
     }
 
     private void addSearch(SearchContext search) {
-        var builder = new SearchBuilder(notes);
-        SearchCondition condition = builder.visit(search);
+        SearchCondition condition = new SearchBuilder(notes).visit(search);
         if (stages.isEmpty()) firstSearch = condition;
-        builder.stages(condition).forEach(this::add);
+        if (!condition.equals(SearchBuilder.ALWAYS)) add(new Stage.Search(condition));
     }
 
     /** Rejects a call in place of a field, unless an earlier command has a column of that name. */

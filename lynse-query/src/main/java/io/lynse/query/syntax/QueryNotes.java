@@ -53,7 +53,7 @@ final class QueryNotes {
     /** Records a stage that precedes all text that is read later. */
     void passed(Stage stage) {
         createdFields.addAll(stage.createdFields());
-        onlyFiltered &= SearchBuilder.isPartOfFilter(stage);
+        onlyFiltered &= stage instanceof Stage.Filtering;
     }
 
     boolean isCreated(String field) {

@@ -19,101 +19,28 @@ import org.antlr.v4.runtime.Token;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * Converts the parse tree of one search to stages.
- *
- * <p>{@code LIKE} and {@code CASE()} are expressions. In the {@link SearchCondition}, each is a
- * test of a temporary field. If the whole search requires the test, it becomes a {@code where}.
- * Under {@code OR} or {@code NOT}, an {@code eval} sets the field, and a later stage removes it.
- */
+/** Converts the parse tree of a search to a {@link SearchCondition}. */
 final class SearchBuilder extends PipelineParserBaseVisitor<SearchCondition> {
-    private static final String TEMPORARY_PREFIX = "\0test";
-    private static final SearchCondition ALWAYS = new SearchCondition.All(List.of());
+    /** The result for a search that has only a time range. */
+    static final SearchCondition ALWAYS = new SearchCondition.All(List.of());
 
     /** After {@code latest=}, these are values of a stored field. */
     private static final Set<String> NOT_TIMES = Set.of("true", "false", "*");
 
     private final QueryNotes notes;
-    private final Map<String, Expr> expressions = new LinkedHashMap<>();
 
     SearchBuilder(QueryNotes notes) {
         this.notes = notes;
     }
 
-    /** Returns the stages for the result of {@link #visit}. A time range alone needs none. */
-    List<Stage> stages(SearchCondition condition) {
-        if (expressions.isEmpty())
-            return condition.equals(ALWAYS) ? List.of() : List.of(new Stage.Search(condition));
-        var plain = new ArrayList<SearchCondition>();
-        var required = new ArrayList<Expr>();
-        var mixed = new ArrayList<SearchCondition>();
-        for (SearchCondition term : conjuncts(condition).toList()) {
-            if (term instanceof SearchCondition.FieldTest test
-                    && expressions.containsKey(test.field()))
-                required.add(expressions.remove(test.field()));
-            else (hasExpression(term) ? mixed : plain).add(term);
-        }
-        var stages = new ArrayList<Stage>();
-        if (!plain.isEmpty()) stages.add(new Stage.Search(all(plain)));
-        if (!required.isEmpty()) stages.add(new Stage.Where(new Expr.And(List.copyOf(required))));
-        if (mixed.isEmpty()) return stages;
-        stages.add(
-                new Stage.Eval(
-                        expressions.entrySet().stream()
-                                .map(each -> marker(each.getKey(), each.getValue()))
-                                .toList()));
-        stages.add(new Stage.Search(all(mixed)));
-        stages.add(new Stage.Fields(true, List.copyOf(expressions.keySet())));
-        return stages;
-    }
-
-    /** The value is empty, so that no word of the search is found in it. */
-    private static Stage.Assignment marker(String field, Expr test) {
-        return new Stage.Assignment(
-                field, new Expr.Call(ScalarFunction.CASE, List.of(test, new Expr.Literal(""))));
-    }
-
-    /** Returns whether the stage leaves the rows that it keeps unchanged for later commands. */
-    static boolean isPartOfFilter(Stage stage) {
-        return switch (stage) {
-            case Stage.Eval eval ->
-                    eval.assignments().getFirst().field().startsWith(TEMPORARY_PREFIX);
-            case Stage.Fields fields -> fields.fields().getFirst().startsWith(TEMPORARY_PREFIX);
-            default -> stage instanceof Stage.Filtering;
-        };
-    }
-
-    private static Stream<SearchCondition> conjuncts(SearchCondition condition) {
-        return condition instanceof SearchCondition.All(var operands)
-                ? operands.stream().flatMap(SearchBuilder::conjuncts)
-                : Stream.of(condition);
-    }
-
-    private boolean hasExpression(SearchCondition condition) {
-        return switch (condition) {
-            case SearchCondition.All(var operands) ->
-                    operands.stream().anyMatch(this::hasExpression);
-            case SearchCondition.Any(var operands) ->
-                    operands.stream().anyMatch(this::hasExpression);
-            case SearchCondition.Not(var operand) -> hasExpression(operand);
-            case SearchCondition.FieldTest test -> expressions.containsKey(test.field());
-            default -> false;
-        };
-    }
-
     private SearchCondition isTrue(Expr expression) {
         notes.requireSecondVersion();
-        String field = TEMPORARY_PREFIX + expressions.size();
-        expressions.put(field, expression);
-        return new SearchCondition.FieldTest(field, ComparisonOperator.EQUAL, "*");
+        return new SearchCondition.Holds(expression);
     }
 
     private static SearchCondition all(List<SearchCondition> operands) {
@@ -217,21 +144,20 @@ final class SearchBuilder extends PipelineParserBaseVisitor<SearchCondition> {
                     "CASE() can follow only = and !=",
                     "Remove it, or use the where command, which does not ignore case.");
         }
-        Expr test = matches(field, "^", value, "$");
+        Expr test = matches(field, value);
         return isTrue(symbol.equals("!=") ? new Expr.Not(test) : test);
     }
 
     private SearchCondition caseSensitiveText(Token token) {
-        // The search that ignores case is much faster, and leaves few lines for the exact test.
-        var candidates = new SearchCondition.Text(Tokens.text(token));
-        return all(List.of(candidates, isTrue(matches(LogEvent.RAW, "", token, ""))));
+        notes.requireSecondVersion();
+        return new SearchCondition.ExactText(Tokens.text(token));
     }
 
-    private static Expr matches(String field, String prefix, Token pattern, String suffix) {
+    private static Expr matches(String field, Token pattern) {
         String regex =
                 Arrays.stream(Tokens.text(pattern).split("\\*", -1))
                         .map(Pattern::quote)
-                        .collect(Collectors.joining(".*", "(?s)" + prefix, suffix));
+                        .collect(Collectors.joining(".*", "(?s)^", "$"));
         RegexValidator.compile(regex, pattern);
         return new Expr.Call(
                 ScalarFunction.MATCH, List.of(new Expr.Field(field), new Expr.Literal(regex)));
@@ -247,8 +173,7 @@ final class SearchBuilder extends PipelineParserBaseVisitor<SearchCondition> {
                 new Expr.Like(
                         new Expr.Call(ScalarFunction.LOWER, List.of(new Expr.Field(field))),
                         new Expr.Literal(pattern.replace('*', '%').toLowerCase(Locale.ROOT)));
-        var hasValue = new SearchCondition.FieldTest(field, ComparisonOperator.EQUAL, "*");
-        return all(List.of(hasValue, isTrue(isNegated ? new Expr.Not(like) : like)));
+        return isTrue(isNegated ? new Expr.Not(like) : like);
     }
 
     @Override

@@ -13,6 +13,12 @@ public sealed interface SearchCondition {
     /** A substring of the raw line, in which {@code *} matches any text. */
     record Text(String pattern) implements SearchCondition {}
 
+    /** Like {@link Text}, but the case must match. */
+    record ExactText(String pattern) implements SearchCondition {}
+
+    /** Matches if the expression is true. */
+    record Holds(Expr condition) implements SearchCondition {}
+
     /** Text in the raw line that has no ASCII letter or digit directly before or after it. */
     record Term(String token) implements SearchCondition {}
 

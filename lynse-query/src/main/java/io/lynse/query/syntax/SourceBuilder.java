@@ -95,7 +95,11 @@ final class SourceBuilder {
             case SearchCondition.Not(var operand) -> testsIndex(operand);
             case SearchCondition.FieldTest test -> test.field().equals(LogEvent.INDEX);
             case SearchCondition.FieldIn test -> test.field().equals(LogEvent.INDEX);
-            case SearchCondition.Text _, SearchCondition.Term _ -> false;
+            case SearchCondition.Text _,
+                    SearchCondition.ExactText _,
+                    SearchCondition.Term _,
+                    SearchCondition.Holds _ ->
+                    false;
         };
     }
 

@@ -66,6 +66,9 @@ public final class ChunkFilter {
                     any(operands.stream().map(ChunkFilter::search).toList());
             case SearchCondition.Not(var operand) -> not(search(operand));
             case SearchCondition.Text(String text) -> text(text, evaluate(condition));
+            case SearchCondition.ExactText(String text) ->
+                    ifContaining(asciiParts(text), evaluate(condition));
+            case SearchCondition.Holds(var expression) -> where(expression);
             case SearchCondition.Term(String token) ->
                     ifContaining(asciiParts(token), evaluate(condition));
             case SearchCondition.FieldIn(String field, var values) ->

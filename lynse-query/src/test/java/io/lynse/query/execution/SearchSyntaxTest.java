@@ -112,6 +112,14 @@ class SearchSyntaxTest {
     }
 
     @Test
+    void aCaseSensitiveWordMatchesTheReadableText() {
+        shards.a.append(
+                "json", List.of(logged(6, 1, "{\"path\":\"\\/api\\/Orders\"}", "info", 200)));
+        assertThat(ids("from json CASE(/api/Orders)", Long.MIN_VALUE)).isEqualTo("6");
+        assertThat(ids("from json CASE(/api/orders)", Long.MIN_VALUE)).isEmpty();
+    }
+
+    @Test
     void aLiveTailRejectsATimeRange() {
         QueryException failure =
                 assertThrows(
