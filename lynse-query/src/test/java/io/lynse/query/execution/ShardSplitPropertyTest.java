@@ -177,7 +177,8 @@ class ShardSplitPropertyTest {
             unused.remove(
                     allowed.stream()
                             .filter(other -> sameRow(other.fields(), row))
-                            .findFirst()
+                            // A later row may need the one that accepts several types.
+                            .min(Comparator.comparingLong(ShardSplitPropertyTest::untypedValues))
                             .orElseThrow(
                                     () ->
                                             new AssertionError(
@@ -186,6 +187,10 @@ class ShardSplitPropertyTest {
                                                             + "\nbut expected one of "
                                                             + allowed)));
         }
+    }
+
+    private static long untypedValues(Ranked row) {
+        return row.fields().values().stream().filter(NaiveValues.AnyType.class::isInstance).count();
     }
 
     private static boolean sameRow(Map<String, Object> expected, Map<String, Object> actual) {
