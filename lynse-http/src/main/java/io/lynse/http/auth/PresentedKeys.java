@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 
 /** Extracts the API key from an {@code Authorization} header. */
 final class PresentedKeys {
@@ -21,14 +20,16 @@ final class PresentedKeys {
         int space = authorization.indexOf(' ');
         if (space < 0) return List.of();
         String credentials = authorization.substring(space + 1);
-        return switch (authorization.substring(0, space).toLowerCase(Locale.ROOT)) {
-            case "bearer" -> List.of(credentials);
-            case "splunk" -> path.startsWith(HEC_PATH) ? List.of(credentials) : List.of();
-            case "basic" -> {
+        String scheme = authorization.substring(0, space);
+        // Elastic's Go client sends APIKey. The other schemes are case-sensitive, as in LynseDB.
+        return switch (scheme.equalsIgnoreCase("ApiKey") ? "ApiKey" : scheme) {
+            case "Bearer" -> List.of(credentials);
+            case "Splunk" -> path.startsWith(HEC_PATH) ? List.of(credentials) : List.of();
+            case "Basic" -> {
                 String pair = decode(credentials);
                 yield pair == null || !pair.contains(":") ? List.of() : List.of(afterColon(pair));
             }
-            case "apikey" -> {
+            case "ApiKey" -> {
                 String decoded = decode(credentials);
                 yield decoded == null
                         ? List.of(credentials)
