@@ -24,15 +24,33 @@ final class BuiltInFields {
                     """
                             .split(" "));
 
+    private static final List<String> HOST_NAME_IN_SENTENCE = List.of(LogEvent.HOST);
+
     private BuiltInFields() {}
 
     static void assign(LogEvent event) {
+        assign(event, HOST_NAMES);
+    }
+
+    /** Is like {@link #assign}, for a sentence. There, {@code hostname=} usually names a peer. */
+    static void assignInSentence(LogEvent event) {
+        assign(event, HOST_NAME_IN_SENTENCE);
+    }
+
+    /** Removes the host, source and source type, if they describe the subject of a message. */
+    static void removeOrigin(LogEvent event) {
+        remove(event, LogEvent.HOST);
+        remove(event, LogEvent.SOURCE);
+        remove(event, LogEvent.SOURCE_TYPE);
+    }
+
+    private static void assign(LogEvent event, List<String> hostNames) {
         if (event.fieldCount() == 0) return;
         remove(event, LogEvent.TIME);
         remove(event, LogEvent.RAW);
         remove(event, LogEvent.SOURCE);
         remove(event, LogEvent.SOURCE_TYPE);
-        assignHost(event);
+        assignHost(event, hostNames);
         moveString(event, SOURCE, LogEvent.SOURCE);
         moveString(event, SOURCE_TYPE, LogEvent.SOURCE_TYPE);
         LogEvent.Field index = event.find(LogEvent.INDEX);
@@ -41,9 +59,9 @@ final class BuiltInFields {
         remove(event, LogEvent.INDEX);
     }
 
-    private static void assignHost(LogEvent event) {
-        for (int i = 0; i < HOST_NAMES.size(); i++) {
-            LogEvent.Field field = event.find(HOST_NAMES.get(i));
+    private static void assignHost(LogEvent event, List<String> names) {
+        for (int i = 0; i < names.size(); i++) {
+            LogEvent.Field field = event.find(names.get(i));
             if (field == null) continue;
             // In a record of auditd, hostname is the remote peer.
             if (field.name().equals(HOSTNAME) && event.find("auid") != null) continue;

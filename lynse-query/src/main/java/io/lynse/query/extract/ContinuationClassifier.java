@@ -120,7 +120,11 @@ public final class ContinuationClassifier {
         boolean stamped = hasTime || parser.hadUnreadableTimestamp() || text.resemblesTimestamp();
         if (stamped && (json || text.hasOwnTimestamp(indented)))
             return begin(parsedNanos, indent, true, json);
-        if (json || (!indented && line.find(LogEvent.HOST) != null && text.startsWithKey())) {
+        boolean namesOwnHost =
+                !indented
+                        && line.find(LogEvent.HOST) != null
+                        && (text.startsWithKey() || text.startsWithPriority());
+        if (json || namesOwnHost) {
             if (!dated) return begin(NONE, indent, false, json);
             afterRecord = true;
             return Role.RECORD;

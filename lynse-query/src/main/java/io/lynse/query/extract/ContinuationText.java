@@ -63,6 +63,11 @@ final class ContinuationText {
         return i > start && at(i) == '=';
     }
 
+    /** Returns whether the line starts like {@code <14>}. */
+    boolean startsWithPriority() {
+        return at(start) == '<' && isDigit(at(start + 1));
+    }
+
     boolean startsWith(String prefix) {
         for (int i = 0; i < prefix.length(); i++) {
             if (at(start + i) != prefix.charAt(i)) return false;

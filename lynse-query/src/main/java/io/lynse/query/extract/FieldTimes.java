@@ -29,6 +29,9 @@ final class FieldTimes {
                     """
                             .split(" "));
 
+    /** The names from this position on are also common for dates and durations in the data. */
+    private static final int FIRST_VAGUE_NAME = NAMES.indexOf("date");
+
     private static final int SEARCHED_BYTES = 128;
     private static final int DATE_OR_CLOCK_BYTES_MAX = 32;
 
@@ -52,7 +55,8 @@ final class FieldTimes {
         if (event.fieldCount() == 0) return NONE;
         for (int i = 0; i < NAMES.size(); i++) {
             LogEvent.Field field = event.find(NAMES.get(i));
-            long time = field == null ? NONE : read(event, field);
+            if (field == null) continue;
+            long time = i < FIRST_VAGUE_NAME ? read(event, field) : readVague(event, field);
             if (time != NONE) return time;
         }
         long time = ofDateAndClock(event, "date", "time");
@@ -98,6 +102,23 @@ final class FieldTimes {
                 && !EpochTimes.isPlausible(time, clock.nowSeconds())) return NONE;
         hasZone = true;
         return field.name().equals(LOG4J_SECONDS) ? time + log4jNanos(event) : time;
+    }
+
+    /** Reads the field, but prefers an earlier value that is a timestamp and nothing else. */
+    private long readVague(LogEvent event, LogEvent.Field vague) {
+        long named = read(event, vague);
+        if (named == NONE) return NONE;
+        for (int i = 0, count = earlyFieldCount(event); i < count; i++) {
+            LogEvent.Field field = event.field(i);
+            if (field.name().equals(vague.name())) break;
+            int end = field.offset() + field.length();
+            long time = timestamps.parseLeading(field.bytes(), field.offset(), end);
+            if (time != NONE && timestamps.end() == end) {
+                hasZone = timestamps.hasZone();
+                return time;
+            }
+        }
+        return named;
     }
 
     private static int log4jNanos(LogEvent event) {

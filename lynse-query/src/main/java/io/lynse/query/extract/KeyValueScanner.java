@@ -41,6 +41,14 @@ final class KeyValueScanner {
         }
     }
 
+    /** Returns whether the first word is a pair, as in a line of logfmt. */
+    static boolean startsWithPair(byte[] line, int start, int end) {
+        int at = start;
+        while (at < end && (line[at] == ' ' || line[at] == ']' || line[at] == '@')) at++;
+        while (at < end && KEY_PART[line[at] & 0xFF]) at++;
+        return at < end && line[at] == '=';
+    }
+
     /** Returns the key whose value starts at the position, or an empty string. */
     static String keyBefore(byte[] line, int start, int value) {
         int equals = value > start && line[value - 1] == '"' ? value - 2 : value - 1;

@@ -105,6 +105,8 @@ final class LineHeader {
      */
     private boolean tagFollows(int hostStart, int timestampEnd) {
         int hostEnd = in.position;
+        // Syslog daemons write an offset, and applications usually write Z.
+        if (in.text[timestampEnd - 1] == 'Z' && isPlainWord(hostStart, hostEnd)) return false;
         if (!in.skip(' ')) return false;
         int from = in.position;
         while (isNamePart(in.peek(0)) || in.peek(0) == '(' || in.peek(0) == ')') in.position++;
@@ -122,6 +124,13 @@ final class LineHeader {
             if (isDigit(in.text[i]) || in.text[i] == '-') return true;
         }
         return false;
+    }
+
+    private boolean isPlainWord(int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (!isLetter(in.text[i])) return false;
+        }
+        return true;
     }
 
     private boolean isLevel(int from, int to) {

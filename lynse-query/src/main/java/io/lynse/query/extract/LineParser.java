@@ -6,6 +6,7 @@ import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.event.ReadableText;
+import io.lynse.query.extract.TimestampParser.Shape;
 
 import org.jspecify.annotations.Nullable;
 
@@ -119,12 +120,21 @@ public final class LineParser {
         int end = object == null ? to : object.rawOffset();
         KeyValueScanner.scan(text, from, end, event);
         long time = timeOfText(event, text, header.skipPriority(text, from, end), end);
-        BuiltInFields.assign(event);
+        int body = lineTimes.leadingShape() == Shape.ABSENT ? from : lineTimes.leadingEnd();
+        if (KeyValueScanner.startsWithPair(text, body, end)) {
+            BuiltInFields.assign(event);
+        } else {
+            BuiltInFields.assignInSentence(event);
+            if (depth > 0 && !lineTimes.isLeading()) BuiltInFields.removeOrigin(event);
+        }
         header.assignFields(event, lineTimes.leadingShape(), lineTimes.leadingEnd());
         if (object == null) return time;
         boolean wasCertain = certain;
         boolean wasUnreadable = unreadable;
         long innerTime = readDocument(object, depth + 1);
+        // After a sentence, the object is data that the program has sent or received.
+        if (!isContainerStream(event.find("stream")) && hasSeveralWords(text, body, end))
+            BuiltInFields.removeOrigin(object);
         FieldExtractor.putAbsent(event, object);
         if (time == NONE && (certain || !wasUnreadable)) return innerTime;
         certain = wasCertain;
@@ -271,6 +281,14 @@ public final class LineParser {
             if (marks != 0) return at + ByteWords.firstMarked(marks) < to;
         }
         return contains(text, at, to, '=') || contains(text, at, to, '{');
+    }
+
+    private static boolean hasSeveralWords(byte[] text, int from, int to) {
+        int words = 0;
+        for (int at = from; at < to && words < 2; at++) {
+            if (!isBlank(text[at]) && (at == from || isBlank(text[at - 1]))) words++;
+        }
+        return words == 2;
     }
 
     private static boolean contains(byte[] text, int from, int to, char wanted) {

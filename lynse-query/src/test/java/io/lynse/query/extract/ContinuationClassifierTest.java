@@ -52,6 +52,7 @@ class ContinuationClassifierTest {
                     F|{"time":"2026-03-04T09:15:02Z"}
                     R|{"level":"info"}
                     R|host=b level=info
+                    R|<14>1 - gw-2 app - - - syslog without a time
                     D|panic: boom
                     C|goroutine 1 [running]:
                     """,

@@ -32,6 +32,19 @@ class EventTimeTest {
         return time(parser(ARRIVAL, "UTC"), line);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"created\":\"2026-03-04T09:15:02Z\",\"date\":\"2027-04-12 10:00\"}",
+                "{\"logged\":\"2026-03-04T09:15:02Z\",\"start_time\":\"2026-03-04T08:00:00Z\"}",
+                "{\"when\":\"2026-03-04T09:15:02Z\",\"dt\":1500000000}",
+                "{\"msg\":\"2020-01-01 00:00:00 is old\",\"date\":\"2026-03-04T09:15:02Z\"}",
+                "{\"date\":\"2026-03-04T09:15:02Z\",\"expires\":\"2027-01-01T00:00:00Z\"}"
+            })
+    void aVagueNameLosesOnlyToAnEarlierTimestamp(String line) {
+        assertThat(time(line)).isEqualTo("2026-03-04T09:15:02Z");
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '~',

@@ -269,6 +269,17 @@ class LineParserTest {
         assertThat(fields("sent body={\"level\":\"debug\"}")).doesNotContainKey("level");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"message\":\"connecting to host=db source=kafka port=5\"}",
+                "2025-03-04 09:15:02 INFO sending"
+                    + " {\"host\":\"db\",\"source\":\"web\",\"port\":\"5\"}"
+            })
+    void theSubjectOfAMessageIsNotTheOriginOfTheEvent(String line) {
+        assertThat(fields(line)).containsEntry("port", "5").doesNotContainKeys("host", "_source");
+    }
+
     @Test
     void limitsTheNestingOfLines() {
         String line = "a=1";
@@ -305,6 +316,16 @@ class LineParserTest {
                     gw-1        | {"kubernetes":{"host":"gw-1"}}
                     gw-1        | {"ts":1741079702,"message":"Mar  4 09:15:02 gw-1 cron[7]: up"}
                     gw-1        | level=info hostname=gw-1
+                    gw-1        | 2025-03-04 09:15:02 level=info hostname=gw-1
+                    gw-1        | 2025-03-04 09:15:02 started on host=gw-1
+                    gw-1        | {"message":"level=info host=gw-1"}
+                    gw-1        | {"log":"2025-03-04 09:15:02 INFO up host=gw-1"}
+                    gw-1        | 2025-03-04T09:15:02Z stdout F {"hostname":"gw-1"}
+                    gw-1        | 2025-03-04 09:15:02 +0000 app.access: {"host":"gw-1"}
+                    gw-1        | 2025-03-04T09:15:02Z gw-1 Hostd[7]: up
+                                | 2025-03-04T09:15:02Z Processing item[3]: done
+                                | 2025-03-04T09:15:02Z Using root: /srv
+                                | 2025-03-04 09:15:02 resolving hostname=db.example
                     gw-1        | <14>1 2025-03-04T17:15:02.5+08:00 gw-1 app - - - up
                     gw-1        | <14>1 - gw-1 app - - - up
                     gw-1        | <34>Mar  4 09:15:02 gw-1 su: up
