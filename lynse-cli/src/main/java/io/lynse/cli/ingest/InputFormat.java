@@ -30,6 +30,8 @@ sealed interface InputFormat {
 
     Pattern TABLE_NAME = Pattern.compile("(?is).*\\.[ct]sv(\\.gz)?");
 
+    Pattern LEVEL = Pattern.compile("TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL");
+
     /** The sample of a slow pipe can end before the first member. */
     Pattern JSON_START =
             Pattern.compile("\\s*+(?:\\[\\s*+(?:\\]\\s*+)?\\z|(?:\\[\\s*+)?\\{\\s*+(?:[\"}]|\\z))");
@@ -78,9 +80,22 @@ sealed interface InputFormat {
                 && layout.names().size() >= 3
                 && layout.names().stream()
                         .allMatch(name -> name.matches("[\\p{L}_@][^=:\\[]{0,39}"))
+                && !isLogLine(table)
                 && layout.fit() == 1
                 && table.sample().size() >= 2
                 && columns.hasTypedColumn();
+    }
+
+    /** Returns whether the supposed header has a level, or a cell that recurs in its column. */
+    private static boolean isLogLine(Table table) {
+        List<String> names = table.layout().names();
+        for (int column = 0; column < names.size(); column++) {
+            if (LEVEL.matcher(names.get(column)).matches()) return true;
+            for (Row row : table.sample()) {
+                if (row.cell(column).equals(names.get(column))) return true;
+            }
+        }
+        return false;
     }
 
     private static boolean startsWithTime(String line) {

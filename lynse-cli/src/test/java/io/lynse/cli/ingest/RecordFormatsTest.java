@@ -84,6 +84,8 @@ class RecordFormatsTest implements RecordSink {
                 "2026-03-04 09:15:02,INFO,a\n2026-03-04 09:15:03,INFO,b\n",
                 "one, two, three\nfour, five, six\nseven, eight, nine\n",
                 "INFO,disk,ok\nWARN,disk,full\n",
+                "INFO|main|starting\nWARN|pool|42\nWARN|db|17\n",
+                "worker,job,started\nworker,queue,12\nworker,retries,3\n",
                 "2026-03-04 09:15:02 result:\ntime,n\n2026-03-04 09:15:02,1\n",
                 "{\"time\":1,\"a\":2}\n{\"time\":2,\"a\":3}\n",
                 "{\n  \"config\": 1\n}\nstarted\nready\n",
