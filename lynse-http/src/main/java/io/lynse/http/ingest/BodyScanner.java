@@ -73,7 +73,7 @@ public final class BodyScanner {
     }
 
     /** Returns the number of line ends between the previous line and the current line. */
-    int precedingLineEnds() {
+    public int precedingLineEnds() {
         return precedingLineEnds;
     }
 

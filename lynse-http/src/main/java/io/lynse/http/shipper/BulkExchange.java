@@ -87,7 +87,9 @@ final class BulkExchange {
 
     private void readActions(BodyScanner lines) throws IOException {
         boolean afterUpdate = false;
-        while (lines.nextLine()) {
+        boolean atAction = false;
+        while (atAction || lines.nextLine()) {
+            atAction = false;
             BulkAction action = BulkAction.parse(lines.piece());
             if (action == null) {
                 if (!afterUpdate) throw malformedAction();
@@ -102,10 +104,14 @@ final class BulkExchange {
             DocumentEvents.Result result;
             if (!action.stores()) {
                 result = documents.fail(INVALID_ACTION, "log events cannot be updated or deleted");
-            } else if (lines.nextLine()) {
-                result = documents.add(index, action.id(), lines.piece());
-            } else {
+            } else if (!lines.nextLine()) {
                 result = documents.fail(INVALID_ACTION, "the action has no document line");
+            } else if (lines.precedingLineEnds() > 1 && BulkAction.parse(lines.piece()) != null) {
+                // The scanner has skipped the blank document, and is at the next action.
+                result = documents.fail(INVALID_ACTION, "the document line is blank");
+                atAction = true;
+            } else {
+                result = documents.add(index, action.id(), lines.piece());
             }
             items.add(action, index, result);
         }

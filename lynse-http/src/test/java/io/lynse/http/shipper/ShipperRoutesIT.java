@@ -259,6 +259,19 @@ class ShipperRoutesIT {
     }
 
     @Test
+    void aBlankDocumentFailsAlone() {
+        String action = "{\"index\":{}}\n";
+        var response = post("/_bulk", action + "\n" + action + "\n{\"a\":1}\n" + action + "{}\n");
+        assertThat(
+                        body(response)
+                                .get("items")
+                                .valueStream()
+                                .map(i -> i.at("/index/status").asInt()))
+                .containsExactly(400, 201, 201);
+        assertThat(LOGS.events).hasSize(2);
+    }
+
+    @Test
     void aMalformedActionLineStoresNothing() {
         var response = post("/_bulk", "{\"index\":{}}\n{}\n{\"message\":\"a\"}\n");
         assertThat(body(response).at("/status").asInt()).isEqualTo(400);

@@ -274,7 +274,7 @@ class LineParserTest {
             strings = {
                 "{\"message\":\"connecting to host=db source=kafka port=5\"}",
                 "2025-03-04 09:15:02 INFO sending"
-                    + " {\"host\":\"db\",\"source\":\"web\",\"port\":\"5\"}"
+                        + " {\"host\":\"db\",\"source\":\"web\",\"port\":\"5\"}"
             })
     void theSubjectOfAMessageIsNotTheOriginOfTheEvent(String line) {
         assertThat(fields(line)).containsEntry("port", "5").doesNotContainKeys("host", "_source");
