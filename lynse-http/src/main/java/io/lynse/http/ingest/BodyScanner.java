@@ -155,7 +155,8 @@ public final class BodyScanner {
     }
 
     /**
-     * Advances to the next JSON object. Only its brackets and quotes are checked.
+     * Advances to the next JSON object. Only its brackets and quotes are checked. An object that is
+     * not closed ends before the next line that starts another one.
      *
      * @throws JsonSyntaxException if no complete object follows
      */
@@ -168,6 +169,10 @@ public final class BodyScanner {
             if (position == end && !fill(IngestLimits.ITEM_BYTES_MAX))
                 throw new JsonSyntaxException("the body ends inside an object");
             byte next = buffer[position++];
+            if (next == '"' && startsAnotherObject(inString)) {
+                position -= 2;
+                break;
+            }
             if (inString) {
                 inString = escaped || next != '"';
                 escaped = !escaped && next == '\\';
@@ -183,6 +188,15 @@ public final class BodyScanner {
                 overflowed
                         ? null
                         : new TextSlice(buffer, pieceStart, position - pieceStart).repair();
+    }
+
+    /** Returns whether the last two bytes start a line with an object that cannot be a value. */
+    private boolean startsAnotherObject(boolean inString) {
+        int before = position - 3;
+        if (before <= pieceStart || buffer[before + 1] != '{' || buffer[before] != '\n')
+            return false;
+        while (before > pieceStart && TextSlice.isSpace(buffer[before])) before--;
+        return inString || (before > pieceStart && ":,[".indexOf(buffer[before]) < 0);
     }
 
     /**

@@ -199,6 +199,11 @@ public final class IngestRequest {
         return withoutTimestamp;
     }
 
+    /** Returns the position of the first refused event, counted from 0, if there is one. */
+    public int firstFailurePosition() {
+        return firstFailedEvent - 1;
+    }
+
     /** Returns why the first refused event was refused, or null if there is none. */
     public @Nullable String firstFailure() {
         return firstFailure;

@@ -6,10 +6,10 @@ public final class ClusterCommandPath {
     private ClusterCommandPath() {}
 
     /**
-     * Returns whether the path belongs to a cluster command. {@code /cluster/_bulk} does not: it is
-     * the Elasticsearch bulk route of an index named {@code cluster}.
+     * Returns whether the path belongs to a cluster command. {@code /cluster/_bulk} and {@code
+     * /cluster/_doc} do not: they are Elasticsearch routes of an index named {@code cluster}.
      */
     public static boolean matches(String path) {
-        return path.startsWith("/cluster/") && !path.startsWith("/cluster/_bulk");
+        return path.startsWith("/cluster/") && !path.startsWith("/cluster/_");
     }
 }

@@ -170,11 +170,14 @@ final class HecProtocol implements ShipperProtocol {
         String failure = request.firstFailure();
         boolean stored = failure == null || request.accepted() > 0;
         boolean acknowledged = stored && hasChannel(http);
+        int position = request.firstFailurePosition();
+        // The commit can refuse an event that precedes the first invalid item.
+        if (refusal != null && refusal.position() != position) refusal = null;
         Status status = failure == null ? Status.SUCCESS : Status.of(refusal);
         // Splunk's Kafka connector, which always names a channel, repeats a batch unless the code
         // is 0.
         JsonOut body = open(status.text, acknowledged ? Status.SUCCESS.code : status.code);
-        if (refusal != null) body.raw(",\"invalid-event-number\":").number(refusal.position());
+        if (failure != null) body.raw(",\"invalid-event-number\":").number(position);
         if (acknowledged) body.raw(",\"ackId\":").number(nextAckId.getAndIncrement());
         if (failure != null) {
             setReason(response, failure);

@@ -351,12 +351,21 @@ class ShipperRoutesIT {
         assertThat(rawLines()).containsExactly("a");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"event\":\"x\"", "{\"event\":\"x", "{\"event\":\"5\" disk\"}"})
+    void anUnclosedHecEventEndsWithItsLine(String unclosed) {
+        var response = post(HEC, "{\"event\":\"a\"}\n" + unclosed + "\n{\"event\":\n{\"n\":1}}");
+        assertThat(body(response).get("invalid-event-number").asInt()).isEqualTo(1);
+        assertThat(rawLines()).containsExactly("a", "{\"n\":1}");
+    }
+
     @Test
     void aLongRawHecLineFailsAlone() {
         var response =
                 post(HEC + "/raw", "a\n" + "x".repeat(IngestLimits.LINE_BYTES_MAX + 1) + "\nb");
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(body(response).get("code").asInt()).isEqualTo(6);
+        assertThat(body(response).get("invalid-event-number").asInt()).isEqualTo(1);
         assertThat(rawLines()).containsExactly("a", "b");
     }
 

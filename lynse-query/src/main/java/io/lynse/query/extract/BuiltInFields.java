@@ -20,7 +20,7 @@ final class BuiltInFields {
                     """
                     host host.name host.hostname hostname _HOSTNAME HOST Hostname HostName \
                     hostName MachineName Properties.MachineName kubernetes.host agent.hostname \
-                    beat.hostname\
+                    beat.hostname fromhost\
                     """
                             .split(" "));
 

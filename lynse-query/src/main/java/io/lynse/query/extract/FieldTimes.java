@@ -24,7 +24,7 @@ final class FieldTimes {
                     instant.epochSecond timeMillis asctime record.time.timestamp \
                     __REALTIME_TIMESTAMP Timestamp TimeStamp timeStamp TIMESTAMP Time DateTime \
                     eventTime EventTime event_time log_time TimeGenerated \
-                    requestReceivedTimestamp timeUnixNano time_iso8601 time_local ISODATE \
+                    requestReceivedTimestamp timeUnixNano time_iso8601 time_local ISODATE timereported \
                     date Date DATE dt t T start_time\
                     """
                             .split(" "));
