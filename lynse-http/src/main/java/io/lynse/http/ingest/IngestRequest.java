@@ -270,6 +270,7 @@ public final class IngestRequest {
 
     private void count(PendingBatch batch, IngestReport.Outcome outcome) {
         switch (outcome) {
+            // Repeated ids count too, because their events are acknowledged.
             case IngestReport.Stored _ -> {
                 withoutTimestamp += batch.withoutTimestamp;
                 meters.accepted().increment(batch.events);
