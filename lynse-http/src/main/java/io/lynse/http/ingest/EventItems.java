@@ -171,7 +171,7 @@ public final class EventItems {
                 refuse(
                         Cause.INVALID_DATA,
                         "time must be an epoch number or a timestamp between the years 1678 and"
-                            + " 2261");
+                                + " 2261");
                 return;
             }
             // A client with a numeric time member sends 0 if the time is not set.

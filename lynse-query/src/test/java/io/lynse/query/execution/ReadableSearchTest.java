@@ -28,7 +28,7 @@ class ReadableSearchTest {
             List.of(
                     line(
                             "{\"m\":\"hist~u00f3rico ~u652f~u4ed8 ~ud83d~ude00 a -~u003e"
-                                + " b~u2026\"}",
+                                    + " b~u2026\"}",
                             List.of(
                                     "HISTÓRICO",
                                     "支付",
@@ -58,7 +58,7 @@ class ReadableSearchTest {
                             List.of("nfoo", "terror", "TERM(emp)")),
                     line(
                             "{\"log\":\"{~\"m~\":~\"caf~~u00e9 ~~/a~~/b"
-                                + " ~~~\"q~~~\"~~nfoo~\"}~n\",\"stream\":\"stdout\"}",
+                                    + " ~~~\"q~~~\"~~nfoo~\"}~n\",\"stream\":\"stdout\"}",
                             List.of("café /a/b \"q\"", "TERM(foo)", "\"m\":\"café"),
                             List.of("nfoo", "u00e9")),
                     line(
