@@ -159,6 +159,9 @@ final class Borders {
                                                 "com.fasterxml.jackson.annotation..",
                                                 "org.jspecify..",
                                                 layout.packagesUnder("cli"),
+                                                // Ingest splits files by the server's own rules.
+                                                layout.packagesUnder("query.event"),
+                                                layout.packagesUnder("query.extract"),
                                                 layout.packagesUnder("model"),
                                                 layout.packagesUnder("error"),
                                                 layout.packagesUnder("wire"))),

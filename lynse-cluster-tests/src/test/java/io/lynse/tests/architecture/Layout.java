@@ -66,7 +66,7 @@ record Layout(String root) {
                     Map.entry(
                             "bench",
                             Set.of("storage", "engine", "query", "streams", "http", "shard")),
-                    Map.entry("cli", Set.of()));
+                    Map.entry("cli", Set.of("query")));
 
     static Set<String> allowedDependencies(String module) {
         return Objects.requireNonNull(ALLOWED_DEPENDENCIES.get(module), module);
