@@ -3,6 +3,7 @@ package io.lynse.metadata;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -37,6 +38,8 @@ import java.util.function.UnaryOperator;
  * @param topology the hosts of a cluster of equal nodes, or null in other layouts
  * @param formatLevel the format level that all processes were confirmed to support; 0 until the
  *     first use of a feature of {@link FormatLevel#ATTACHMENTS}
+ * @param logSettings null until they are recorded. An owner of release 0.2.0 drops them, so no
+ *     {@link Decision} may depend on them.
  */
 public record ClusterImage(
         String clusterId,
@@ -50,7 +53,8 @@ public record ClusterImage(
         LeaseImage lease,
         Map<LeaseImage.Holder, CoordinatorImage> coordinators,
         @Nullable Topology topology,
-        int formatLevel) {
+        int formatLevel,
+        @Nullable LogSettings logSettings) {
     /**
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
      * and the surviving image.
@@ -95,7 +99,8 @@ public record ClusterImage(
                 lease,
                 coordinators,
                 topology,
-                FormatLevel.VECTORS);
+                FormatLevel.VECTORS,
+                null);
     }
 
     /** Creates an image without a topology. */
@@ -224,7 +229,8 @@ public record ClusterImage(
                 topology == null
                         ? null
                         : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
-                formatLevel);
+                formatLevel,
+                logSettings);
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {
@@ -286,7 +292,8 @@ public record ClusterImage(
                         lease,
                         coordinators,
                         topology,
-                        formatLevel);
+                        formatLevel,
+                        logSettings);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) -> {
                 var remaining = new TreeMap<>(collections);
@@ -312,7 +319,8 @@ public record ClusterImage(
                             lease,
                             coordinators,
                             topology,
-                            level);
+                            level,
+                            logSettings);
             case MetadataRecord.DescriptionUpdated(CollectionId id, String text) ->
                     with(id, old -> old.withDescription(text));
             case MetadataRecord.IdsAllocated(CollectionId id, long first, long count) ->
@@ -341,7 +349,8 @@ public record ClusterImage(
                         lease,
                         coordinators,
                         topology,
-                        formatLevel);
+                        formatLevel,
+                        logSettings);
             }
             case MetadataRecord.HostChanged(HostImage host) ->
                     withTopology(groups, old -> old.withHost(host));
@@ -367,6 +376,9 @@ public record ClusterImage(
                             var state,
                             var floorLsn) ->
                     with(group, old -> old.marked(member, state, floorLsn));
+            case MetadataRecord.LogSettingsSet(var settings, ShardGroupId group, var floorLsn) ->
+                    with(group, old -> old.marked(MemberImage.NONE, ReplicaState.STALE, floorLsn))
+                            .withLogSettings(settings);
             case MetadataRecord.LeaseChanged(LeaseImage next) -> with(next, coordinators);
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) -> {
                 var extended = new LinkedHashMap<>(coordinators);
@@ -396,6 +408,23 @@ public record ClusterImage(
         return withGroups(changed);
     }
 
+    private ClusterImage withLogSettings(LogSettings settings) {
+        return new ClusterImage(
+                clusterId,
+                metaEpoch,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                groups,
+                nextCollectionId,
+                lease,
+                coordinators,
+                topology,
+                formatLevel,
+                settings);
+    }
+
     private ClusterImage withGroups(Map<ShardGroupId, ShardGroupImage> changed) {
         return new ClusterImage(
                 clusterId,
@@ -409,7 +438,8 @@ public record ClusterImage(
                 lease,
                 coordinators,
                 topology,
-                formatLevel);
+                formatLevel,
+                logSettings);
     }
 
     private ClusterImage withTopology(
@@ -426,7 +456,8 @@ public record ClusterImage(
                 lease,
                 coordinators,
                 topology == null ? null : change.apply(topology),
-                formatLevel);
+                formatLevel,
+                logSettings);
     }
 
     private ClusterImage withDatabases(
@@ -443,7 +474,8 @@ public record ClusterImage(
                 lease,
                 coordinators,
                 topology,
-                formatLevel);
+                formatLevel,
+                logSettings);
     }
 
     private ClusterImage with(LeaseImage next, Map<LeaseImage.Holder, CoordinatorImage> present) {
@@ -459,7 +491,8 @@ public record ClusterImage(
                 next,
                 present,
                 topology,
-                formatLevel);
+                formatLevel,
+                logSettings);
     }
 
     private static NavigableSet<String> changed(

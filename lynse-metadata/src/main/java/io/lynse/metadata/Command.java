@@ -4,6 +4,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.LogSettings;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -69,6 +70,21 @@ public sealed interface Command {
      * effect if the image has that level or a higher one.
      */
     record RaiseFormatLevel(int level) implements Command {}
+
+    /**
+     * Records the log settings. Release 0.2.0 reads the command as a {@link MarkStale} of no
+     * member, which increments the same versions and changes nothing else. That release can
+     * therefore replay the Raft log after a rollback.
+     *
+     * @param group any shard group, which must still have the epoch and the version
+     */
+    record SetLogSettings(LogSettings settings, ShardGroupId group, Epoch epoch, long version)
+            implements Command {
+        public static SetLogSettings of(LogSettings settings, ClusterImage image) {
+            ShardGroupImage first = image.groups().values().iterator().next();
+            return new SetLogSettings(settings, first.id(), first.epoch(), first.version());
+        }
+    }
 
     /** Permanently allocates {@code count} integer ids, none below {@code atLeast}. */
     record AllocateIds(CollectionId collection, long count, long atLeast) implements Command {}

@@ -90,6 +90,7 @@ public sealed interface Decision {
                     Command.RemoveReplica _,
                     Command.MoveMember _,
                     Command.SetMinActiveMembers _,
+                    Command.SetLogSettings _,
                     Command.DrainHost _,
                     Command.ForgetHost _,
                     Command.PlaceReplica _,
@@ -166,6 +167,7 @@ public sealed interface Decision {
                     HostRules.unlessPlaced(image, () -> AddressChangeRules.decide(image, move));
             case Command.SetMinActiveMembers(int minimum) ->
                     MinActiveMembersRules.decide(image, minimum);
+            case Command.SetLogSettings set -> setLogSettings(image, set);
             case Command.RegisterHost(HostImage host) -> HostRules.register(image, host);
             case Command.DrainHost(String name, boolean draining) ->
                     HostRules.drain(image, name, draining);
@@ -435,6 +437,24 @@ public sealed interface Decision {
         return accepted(
                 new MetadataRecord.ReplicaMarked(
                         id, member, state, group.floorLsnAfter(committed)));
+    }
+
+    private static Decision setLogSettings(ClusterImage image, Command.SetLogSettings set) {
+        Decision asMark =
+                mark(
+                        image,
+                        set.group(),
+                        MemberImage.NONE,
+                        set.epoch(),
+                        set.version(),
+                        ReplicaState.STALE,
+                        Lsn.NONE);
+        if (asMark instanceof Rejected) return asMark;
+        return accepted(
+                new MetadataRecord.LogSettingsSet(
+                        set.settings(),
+                        set.group(),
+                        image.group(set.group()).floorLsnAfter(Lsn.NONE)));
     }
 
     private static Decision acquire(

@@ -15,6 +15,9 @@ import java.util.Objects;
  */
 public record MemberImage(String uri, @Nullable NodeId nodeId) {
 
+    /** Matches no member of any group. */
+    public static final MemberImage NONE = new MemberImage("none", null);
+
     public MemberImage {
         if (uri.isBlank()) {
             throw new IllegalArgumentException("a member's address must not be blank");

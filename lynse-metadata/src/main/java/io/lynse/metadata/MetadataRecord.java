@@ -1,6 +1,7 @@
 package io.lynse.metadata;
 
 import io.lynse.model.CollectionId;
+import io.lynse.model.LogSettings;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -60,6 +61,10 @@ public sealed interface MetadataRecord {
     record VectorFieldSet(CollectionId collection, VectorField field) implements MetadataRecord {}
 
     record FormatLevelRaised(int level) implements MetadataRecord {}
+
+    /** Also increments the group's version, as {@link Command.SetLogSettings} explains. */
+    record LogSettingsSet(LogSettings settings, ShardGroupId group, Lsn floorLsn)
+            implements MetadataRecord {}
 
     /** A host was added or updated. */
     record HostChanged(HostImage host) implements MetadataRecord {}
@@ -122,6 +127,7 @@ public sealed interface MetadataRecord {
                     IndexSet _,
                     VectorFieldSet _,
                     FormatLevelRaised _,
+                    LogSettingsSet _,
                     DescriptionUpdated _,
                     IdsAllocated _,
                     GroupAdded _,

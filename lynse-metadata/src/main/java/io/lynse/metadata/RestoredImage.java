@@ -75,7 +75,9 @@ public final class RestoredImage {
                 raised.lease(),
                 Map.of(),
                 topology,
-                source.formatLevel());
+                source.formatLevel(),
+                // The new cluster may have fewer coordinators.
+                source.logSettings() == null ? null : source.logSettings().withCoordinatorCount(0));
     }
 
     /** Skips ids that clients may have received for rows that the restore does not contain. */

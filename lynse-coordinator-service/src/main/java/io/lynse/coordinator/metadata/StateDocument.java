@@ -42,10 +42,11 @@ import java.util.TreeSet;
  * <p>In addition to LynseDB's keys, the document has {@code cluster_id} and {@code
  * next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code
  * floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and
- * {@code index_parameters}. A cluster of equal nodes also has {@code topology}. Once the cluster
- * has a confirmed format level, the document has {@code format_level}, and a collection may have
- * {@code vector_fields}. The cache file then has version 2. The version in {@code /cluster_info}
- * stays 1, because clients can ignore the added keys.
+ * {@code index_parameters}. A cluster of equal nodes also has {@code topology}. Recorded log
+ * settings are in {@code log_settings}. Once the cluster has a confirmed format level, the document
+ * has {@code format_level}, and a collection may have {@code vector_fields}. The cache file then
+ * has version 2. The version in {@code /cluster_info} stays 1, because clients can ignore the added
+ * keys.
  */
 public final class StateDocument {
 
@@ -129,6 +130,8 @@ public final class StateDocument {
         if (image.topology() != null) {
             document.put("topology", TopologyDocument.of(image.topology()));
         }
+        if (image.logSettings() != null)
+            document.put("log_settings", LogSettingsDocument.of(image.logSettings()));
         return document;
     }
 
@@ -249,7 +252,8 @@ public final class StateDocument {
                 LeaseImage.NONE, // the lease is never cached; it comes from the owners
                 Map.of(),
                 topology.isAbsent() ? null : TopologyDocument.topology(topology),
-                document.get("format_level").integer(0));
+                document.get("format_level").integer(0),
+                LogSettingsDocument.settings(document.get("log_settings")));
     }
 
     private static ShardGroupImage group(ConfigValue entry) {

@@ -4,6 +4,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * How two images differ for a restore. A restore forms a new cluster, so it needs no members,
@@ -20,6 +21,7 @@ enum ImageChange {
         boolean sameSchema =
                 stored.bucketCount() == current.bucketCount()
                         && stored.durability().equals(current.durability())
+                        && Objects.equals(stored.logSettings(), current.logSettings())
                         && stored.nextCollectionId() == current.nextCollectionId()
                         && stored.groups().keySet().equals(current.groups().keySet())
                         && stored.databases().equals(current.databases())

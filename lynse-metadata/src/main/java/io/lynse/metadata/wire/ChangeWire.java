@@ -1,12 +1,15 @@
 package io.lynse.metadata.wire;
 
+import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.EntryWire;
+import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.v1.MetadataChange;
 import io.lynse.wire.v1.MetadataChanges;
 
@@ -68,6 +71,15 @@ public final class ChangeWire {
             }
             case MetadataRecord.MinActiveMembersSet(int minimum) ->
                     out.setMinActiveMembersSet(minimum);
+            case MetadataRecord.LogSettingsSet(var settings, var group, var floorLsn) ->
+                    out.mergeFrom(
+                                    change(
+                                            new MetadataRecord.ReplicaMarked(
+                                                    group,
+                                                    MemberImage.NONE,
+                                                    ReplicaState.STALE,
+                                                    floorLsn)))
+                            .setLogSettings(LogSettingsWire.message(settings));
             case MetadataRecord.HostChanged(var host) -> out.setHostChanged(HostWire.host(host));
             case MetadataRecord.HostForgotten(var name) -> out.setHostForgotten(name);
             case MetadataRecord.ReplicaPlaced(var group, var uri, long serial) ->
@@ -184,6 +196,12 @@ public final class ChangeWire {
             }
             case REPLICA_MARKED -> {
                 var marked = message.getReplicaMarked();
+                if (message.hasLogSettings()) {
+                    yield new MetadataRecord.LogSettingsSet(
+                            LogSettingsWire.settings(message.getLogSettings()),
+                            new ShardGroupId(marked.getGroup()),
+                            new Lsn(marked.getFloorLsn()));
+                }
                 yield new MetadataRecord.ReplicaMarked(
                         new ShardGroupId(marked.getGroup()),
                         ImageWire.member(marked.getMember()),

@@ -13,6 +13,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.MetadataCommand;
 
@@ -91,6 +92,9 @@ public final class CommandWire {
                             .setMember(promote(group, member, expected, seen))
                             .setUri(uri);
             case Command.SetMinActiveMembers(int minimum) -> out.setSetMinActiveMembers(minimum);
+            case Command.SetLogSettings(var settings, var group, var epoch, long version) ->
+                    out.setMarkStale(mark(group, MemberImage.NONE, epoch, version))
+                            .setLogSettings(LogSettingsWire.message(settings));
             case Command.RegisterHost(var host) -> out.setRegisterHost(HostWire.host(host));
             case Command.DrainHost(var name, boolean draining) ->
                     out.getDrainHostBuilder().setName(name).setDraining(draining);
@@ -265,12 +269,21 @@ public final class CommandWire {
                     decodeMark(
                             message.getMarkStale(),
                             (group, member, epoch, version) ->
-                                    new Command.MarkStale(
-                                            group,
-                                            member,
-                                            epoch,
-                                            version,
-                                            new Lsn(message.getMarkStale().getCommittedLsn())));
+                                    message.hasLogSettings()
+                                            ? new Command.SetLogSettings(
+                                                    LogSettingsWire.settings(
+                                                            message.getLogSettings()),
+                                                    group,
+                                                    epoch,
+                                                    version)
+                                            : new Command.MarkStale(
+                                                    group,
+                                                    member,
+                                                    epoch,
+                                                    version,
+                                                    new Lsn(
+                                                            message.getMarkStale()
+                                                                    .getCommittedLsn())));
             case ACQUIRE_LEASE -> {
                 var acquire = message.getAcquireLease();
                 yield new Command.AcquireLease(

@@ -25,6 +25,7 @@ import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.wire.EntryWire;
+import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.MetadataBuckets;
 import io.lynse.wire.v1.MetadataCollection;
@@ -90,6 +91,8 @@ public final class ImageWire {
                 .values()
                 .forEach(coordinator -> out.addCoordinators(coordinator(coordinator)));
         if (image.topology() != null) out.setTopology(HostWire.topology(image.topology()));
+        if (image.logSettings() != null)
+            out.setLogSettings(LogSettingsWire.message(image.logSettings()));
         return out.build();
     }
 
@@ -147,7 +150,10 @@ public final class ImageWire {
                 lease(message.getLease()),
                 coordinators,
                 message.hasTopology() ? HostWire.topology(message.getTopology()) : null,
-                message.getFormatLevel());
+                message.getFormatLevel(),
+                message.hasLogSettings()
+                        ? LogSettingsWire.settings(message.getLogSettings())
+                        : null);
     }
 
     static MetadataCollection collection(CollectionImage collection) {

@@ -11,6 +11,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
+import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseEpoch;
@@ -25,6 +26,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.LogSettings;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +54,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 class MetadataWireTest {
+    private static final LogSettings LOG_SETTINGS =
+            new LogSettings(Duration.ofDays(30), 64, List.of(Duration.ofDays(7)), 2, 99);
 
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
@@ -130,6 +135,7 @@ class MetadataWireTest {
                     new Command.RemoveReplica(SG0, "http://e:1"),
                     new Command.MoveMember(SG0, A, "http://e:1", new Epoch(7), new Epoch(9)),
                     new Command.SetMinActiveMembers(2),
+                    new Command.SetLogSettings(LOG_SETTINGS, SG0, new Epoch(7), 3),
                     new Command.SetMinActiveMembers(-1),
                     new Command.RegisterHost(HOST),
                     new Command.DrainHost("a", true),
@@ -182,6 +188,7 @@ class MetadataWireTest {
                                     new ReplicaImage(UNBOUND, ReplicaState.STALE))),
                     new MetadataRecord.ReplicasChanged(SG0, List.of()),
                     new MetadataRecord.MinActiveMembersSet(2),
+                    new MetadataRecord.LogSettingsSet(LOG_SETTINGS, SG0, new Lsn(4)),
                     new MetadataRecord.HostChanged(HOST),
                     new MetadataRecord.HostForgotten("a"),
                     new MetadataRecord.ReplicaPlaced(SG0, "grpc://a:9400/sg0-7", 7),
@@ -240,6 +247,31 @@ class MetadataWireTest {
         assertThatThrownBy(() -> ImageWire.collection(message.getCollections(0)))
                 .hasMessageContaining("upgrade this node");
         assertThat(ImageWire.image(image(FULL, BARE)).getCollectionsCount()).isEqualTo(2);
+    }
+
+    @Test
+    void anOwnerThatIgnoresLogSettingsReachesTheSameImageWithoutThem() {
+        ClusterImage image = image(FULL);
+        MetadataCommand sent =
+                CommandWire.command(
+                        new Command.UnderLease(
+                                image.lease().epoch(),
+                                Command.SetLogSettings.of(LOG_SETTINGS, image)));
+
+        ClusterImage recorded = applied(image, sent);
+        ClusterImage ignored = applied(image, sent.toBuilder().clearLogSettings().build());
+
+        assertThat(ImageWire.image(ImageWire.image(recorded)).logSettings())
+                .isEqualTo(LOG_SETTINGS);
+        assertThat(recorded.recovered().logSettings()).isEqualTo(LOG_SETTINGS);
+        assertThat(ImageWire.image(recorded).toBuilder().clearLogSettings().build())
+                .isEqualTo(ImageWire.image(ignored));
+        assertThat(ignored.group(SG0).replicas()).isEqualTo(image.group(SG0).replicas());
+    }
+
+    private static ClusterImage applied(ClusterImage image, MetadataCommand command) {
+        var accepted = (Decision.Accepted) Decision.decide(image, CommandWire.command(command));
+        return image.apply(accepted.records().getFirst());
     }
 
     @Test

@@ -1,0 +1,39 @@
+package io.lynse.coordinator.metadata;
+
+import io.lynse.coordinator.config.ConfigValue;
+import io.lynse.model.LogSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The {@code log_settings} object of a {@link StateDocument}. */
+final class LogSettingsDocument {
+    private LogSettingsDocument() {}
+
+    static Map<String, Object> of(LogSettings settings) {
+        var out = new TreeMap<String, Object>();
+        out.put("retention_millis", settings.retention().toMillis());
+        out.put("partition_count", settings.partitionCount());
+        out.put(
+                "overridden_millis",
+                settings.overridden().stream().map(Duration::toMillis).toList());
+        out.put("coordinator_count", settings.coordinatorCount());
+        out.put("accepted_clock_millis", settings.acceptedClockMillis());
+        return out;
+    }
+
+    static @Nullable LogSettings settings(ConfigValue entry) {
+        if (entry.isAbsent()) return null;
+        return new LogSettings(
+                Duration.ofMillis(entry.get("retention_millis").integer(0L)),
+                entry.get("partition_count").integer(0),
+                entry.get("overridden_millis").elements().stream()
+                        .map(each -> Duration.ofMillis(each.integer(0L)))
+                        .toList(),
+                entry.get("coordinator_count").integer(0),
+                entry.get("accepted_clock_millis").integer(0L));
+    }
+}
