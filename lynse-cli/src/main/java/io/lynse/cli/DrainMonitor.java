@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Polls the cluster status and prints progress until a draining node hosts no member. */
+/** Polls the cluster status and prints progress until a draining node has no member and no vote. */
 final class DrainMonitor {
 
     /** Consecutive failed polls that end the wait. Allows time for a restart or an election. */
@@ -23,6 +23,9 @@ final class DrainMonitor {
      * with outdated metadata.
      */
     static final int CANCELLED_POLLS_MIN = 10;
+
+    /** Consecutive polls that must show that the vote cannot move. Allows time for a restart. */
+    static final int BLOCKED_POLLS_MIN = 30;
 
     private final LynseClient client;
     private final String name;
@@ -40,11 +43,13 @@ final class DrainMonitor {
      * Returns when the node hosts nothing. There is no timeout, because a move takes as long as its
      * data needs.
      *
-     * @throws CommandFailedException if the drain is cancelled or the status stays unavailable
+     * @throws CommandFailedException if the drain is cancelled, the vote cannot move, or the status
+     *     stays unavailable
      */
     void await() throws InterruptedException {
         List<String> printed = List.of();
         int cancelledPolls = 0;
+        int blockedPolls = 0;
         while (true) {
             JsonNode status = poll();
             JsonNode node =
@@ -57,7 +62,7 @@ final class DrainMonitor {
                 print(List.of(name + " is no longer a node of the cluster"));
                 return;
             }
-            if (node.path("primaries").asInt(-1) == 0 && node.path("replicas").asInt(-1) == 0) {
+            if (isDrained(node)) {
                 print(
                         List.of(
                                 name
@@ -74,11 +79,26 @@ final class DrainMonitor {
                                 + " was cancelled, and the node still hosts data. To continue, run"
                                 + " the command again.");
             }
+            blockedPolls = node.has("drain_blocked") ? blockedPolls + 1 : 0;
+            if (blockedPolls >= BLOCKED_POLLS_MIN) {
+                throw new CommandFailedException(
+                        "the drain of "
+                                + name
+                                + " cannot finish: "
+                                + node.path("drain_blocked").asString("")
+                                + " Then run the command again.");
+            }
             List<String> progress = progress(node, status);
             if (!progress.equals(printed)) print(progress);
             printed = progress;
             Thread.sleep(interval);
         }
+    }
+
+    /** A server that does not report voters does not report {@code drained} either. */
+    private static boolean isDrained(JsonNode node) {
+        if (node.has("voter")) return node.path("drained").asBoolean(false);
+        return node.path("primaries").asInt(-1) == 0 && node.path("replicas").asInt(-1) == 0;
     }
 
     private List<String> progress(JsonNode node, JsonNode status) {
@@ -90,6 +110,8 @@ final class DrainMonitor {
                                 node.path("state").asString("?"),
                                 node.path("primaries"),
                                 node.path("replicas")));
+        if (node.path("voter").asBoolean(false))
+            lines.add("  moving the metadata vote; keep the node running");
         for (JsonNode move : status.path("moves")) lines.add("  " + NodeSummary.move(move));
         return lines;
     }

@@ -177,6 +177,36 @@ class NodeCommandsIT {
     }
 
     @Test
+    void waitContinuesUntilTheVoteHasMoved() throws InterruptedException {
+        respondInTurn(
+                emptyNode("\"voter\": true, \"drained\": false"),
+                emptyNode("\"voter\": false, \"drained\": true"));
+
+        awaitDrain("n1");
+
+        assertThat(server.requests()).hasSize(2);
+    }
+
+    @Test
+    void waitFailsIfTheVoteCannotMove() {
+        respondInTurn(
+                emptyNode(
+                        "\"voter\": true, \"drained\": false, \"drain_blocked\": \"no meta"
+                            + " node\""));
+
+        assertThatThrownBy(() -> awaitDrain("n1"))
+                .isInstanceOf(CommandFailedException.class)
+                .hasMessageContaining("no meta node");
+        assertThat(out.toString()).doesNotContain("is drained");
+    }
+
+    private static Response emptyNode(String fields) {
+        return data(
+                "{\"nodes\": [{\"id\": \"n1\", \"state\": \"draining\", \"primaries\": 0, \"replicas\": 0, %s}]}"
+                        .formatted(fields));
+    }
+
+    @Test
     void waitFailsIfTheDrainIsCancelled() {
         respondInTurn(node("draining", 1, 1), node("up", 1, 1));
         assertThatThrownBy(() -> awaitDrain("n1")).isInstanceOf(CommandFailedException.class);

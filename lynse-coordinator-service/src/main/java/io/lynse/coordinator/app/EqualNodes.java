@@ -57,8 +57,12 @@ public class EqualNodes {
 
     @Bean
     HostRemovalController hostRemovalController(
-            MetadataAuthority authority, LeaderCommands commands, HostMonitor monitor) {
-        return new HostRemovalController(new HostRemovalService(authority, commands, monitor));
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            HostMonitor monitor,
+            ShardClients shards) {
+        return new HostRemovalController(
+                new HostRemovalService(authority, commands, monitor, shards));
     }
 
     @Bean

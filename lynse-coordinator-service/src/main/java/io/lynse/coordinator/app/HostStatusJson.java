@@ -8,6 +8,8 @@ import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.ClusterCondition;
 import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.placement.HostRemovalPolicy;
+import io.lynse.coordinator.placement.MetadataVoters;
 import io.lynse.coordinator.placement.PlacedMember;
 import io.lynse.coordinator.placement.PlacementView;
 import io.lynse.coordinator.shardclient.HostStatus;
@@ -76,6 +78,13 @@ final class HostStatusJson {
         node.put("cpu_load", status.map(HostStatus::cpuLoad).orElse(0.0));
         node.put("heap_used_bytes", status.map(HostStatus::heapUsedBytes).orElse(0L));
         node.put("disk_free_bytes", status.map(HostStatus::diskFreeBytes).orElse(0L));
+        var voters = MetadataVoters.of(authority.quorumHealth());
+        node.put("voter", voters.contains(host));
+        if (host.draining()) {
+            node.put("drained", HostRemovalPolicy.isDrained(view, voters, host));
+            HostRemovalPolicy.voteObstacle(view, voters, host)
+                    .ifPresent(obstacle -> node.put("drain_blocked", obstacle));
+        }
         return node;
     }
 

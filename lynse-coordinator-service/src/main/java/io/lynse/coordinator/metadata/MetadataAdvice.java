@@ -7,16 +7,21 @@ import java.util.Collection;
 
 /**
  * The remedies that messages about the metadata suggest, by cluster layout. Equal nodes choose
- * their own voters, and cannot recover the metadata from a cache.
+ * their own voters, and recover the metadata from the surviving nodes.
  */
 public enum MetadataAdvice {
     SHARD_NODES,
     EQUAL_NODES;
 
+    /** The remedy for a cluster of equal nodes whose voters have lost their disks. */
+    public static final String RECOVER_FROM_SURVIVORS =
+            "keep the data_dir of every other node, start those nodes, and run 'lynse metadata"
+                + " recover --config FILE' on one of them";
+
     private static final String ORIGINAL_DIRECTORIES =
             "Start the meta nodes with their original data_dir, not a backup. If those directories"
-                    + " are lost, form a new cluster with an empty data_dir on every node, and load"
-                    + " the data again";
+                + " are lost, "
+                    + RECOVER_FROM_SURVIVORS;
 
     public static MetadataAdvice of(ClusterImage image) {
         return image.topology() == null ? SHARD_NODES : EQUAL_NODES;

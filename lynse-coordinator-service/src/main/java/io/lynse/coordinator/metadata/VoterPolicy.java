@@ -25,10 +25,11 @@ import java.util.Map;
  *   <li>A voter is replaced if it has been unresponsive for {@link #REPLACE_AFTER}, or if its host
  *       is draining, is forgotten or has lost the META role.
  *   <li>The group grows to three voters from three META hosts on, and to five from five on.
+ *   <li>A larger group shrinks to three voters if a voter's host is leaving and has no replacement.
  * </ol>
  *
- * <p>A voter without a replacement stays, because removing it would not let the group tolerate more
- * failures.
+ * <p>Any other voter without a replacement stays, because removing it would not let the group
+ * tolerate more failures.
  */
 final class VoterPolicy {
 
@@ -36,6 +37,7 @@ final class VoterPolicy {
     static final Duration REPLACE_AFTER = Duration.ofSeconds(60);
 
     private static final int VOTERS_MAX = 5;
+    private static final int SHRUNK_VOTERS = 3;
 
     private VoterPolicy() {}
 
@@ -74,7 +76,31 @@ final class VoterPolicy {
         if (repair.change() != null || !OwnerRepairPolicy.hasHealthyMajority(current, states)) {
             return repair;
         }
-        return new Diagnosis(repair.problems(), replaceOrGrow(current, states, staying, spares));
+        return new Diagnosis(
+                repair.problems(),
+                spares.isEmpty()
+                        ? shrink(current, states, eligible)
+                        : replaceOrGrow(current, states, staying, spares));
+    }
+
+    /** Keeps three healthy voters, in as many zones as possible. */
+    private static @Nullable OwnerChange shrink(
+            CommittedOwners current, Map<String, OwnerState> states, List<HostImage> eligible) {
+        boolean allStay =
+                current.owners().stream()
+                        .allMatch(voter -> eligible.stream().anyMatch(host -> isAt(host, voter)));
+        if (allStay || current.owners().size() <= SHRUNK_VOTERS) return null;
+        List<HostImage> healthy =
+                eligible.stream()
+                        .filter(
+                                host ->
+                                        current.owners().contains(voterAt(host))
+                                                && OwnerCondition.of(voterAt(host), current, states)
+                                                        instanceof OwnerCondition.Healthy)
+                        .toList();
+        if (healthy.size() < SHRUNK_VOTERS) return null;
+        return OwnerChange.of(
+                current, byZoneSpread(healthy, List.of()).subList(0, SHRUNK_VOTERS), List.of());
     }
 
     private static @Nullable OwnerChange replaceOrGrow(
@@ -82,7 +108,7 @@ final class VoterPolicy {
             Map<String, OwnerState> states,
             List<Owner> staying,
             List<Owner> spares) {
-        if (spares.isEmpty()) return null;
+
         // An unresponsive voter goes first, because the group already lacks its vote.
         Owner leaving =
                 current.owners().stream()
@@ -104,22 +130,27 @@ final class VoterPolicy {
                 current, wanted, added.stream().filter(spare -> mustJoin(spare, states)).toList());
     }
 
-    /**
-     * Returns the hosts that can become voters now, best first. Each is from the zone with the
-     * fewest voters so far. Ties are broken by name.
-     */
+    /** Returns the hosts that can become voters now, best first. */
     private static List<Owner> spares(
             CommittedOwners current,
             Map<String, OwnerState> states,
             List<HostImage> eligible,
             List<Owner> staying) {
-        var remaining = new ArrayList<HostImage>();
-        var selected = new ArrayList<HostImage>();
-        for (HostImage host : eligible) {
-            if (staying.stream().anyMatch(voter -> isAt(host, voter))) selected.add(host);
-            if (canBecomeVoter(host, current, states)) remaining.add(host);
-        }
-        var spares = new ArrayList<Owner>();
+        return byZoneSpread(
+                eligible.stream().filter(host -> canBecomeVoter(host, current, states)).toList(),
+                eligible.stream()
+                        .filter(host -> staying.stream().anyMatch(voter -> isAt(host, voter)))
+                        .toList());
+    }
+
+    /**
+     * Orders hosts so that each is from the zone with the fewest voters so far. Ties are broken by
+     * name.
+     */
+    private static List<Owner> byZoneSpread(List<HostImage> hosts, List<HostImage> voters) {
+        var remaining = new ArrayList<>(hosts);
+        var selected = new ArrayList<>(voters);
+        var ordered = new ArrayList<Owner>();
         while (!remaining.isEmpty()) {
             HostImage best =
                     remaining.stream()
@@ -131,9 +162,13 @@ final class VoterPolicy {
                             .orElseThrow();
             remaining.remove(best);
             selected.add(best);
-            spares.add(new Owner(best.nodeId(), address(best)));
+            ordered.add(voterAt(best));
         }
-        return spares;
+        return ordered;
+    }
+
+    private static Owner voterAt(HostImage host) {
+        return new Owner(host.nodeId(), address(host));
     }
 
     private static long countInZone(List<HostImage> hosts, String zone) {

@@ -2,25 +2,38 @@ package io.lynse.coordinator.placement;
 
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.FanOut;
+import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Implements the operator commands {@code drain} and {@code forget}. */
 public final class HostRemovalService {
 
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+
     private final MetadataAuthority authority;
     private final LeaderCommands commands;
     private final HostMonitor monitor;
+    private final ShardClients shards;
 
     public HostRemovalService(
-            MetadataAuthority authority, LeaderCommands commands, HostMonitor monitor) {
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            HostMonitor monitor,
+            ShardClients shards) {
+        this.shards = shards;
         this.authority = authority;
         this.commands = commands;
         this.monitor = monitor;
@@ -37,7 +50,7 @@ public final class HostRemovalService {
     public synchronized int drain(String name, boolean draining, Deadline deadline) {
         PlacementView view = monitor.view(authority.confirmedImage(deadline));
         HostImage host = requireHost(view, name);
-        if (draining) throwIfPresent(HostRemovalPolicy.checkDrain(view, host));
+        if (draining) throwIfPresent(HostRemovalPolicy.checkDrain(view, voters(), host));
         ClusterImage after =
                 commands.propose(new Command.DrainHost(name, draining), deadline).image();
         return monitor.view(after).membersOn(host).size();
@@ -48,15 +61,16 @@ public final class HostRemovalService {
      *
      * @return the number of members that were removed
      * @throws LynseException InvalidArgument if no host has the name; Conflict if the host is not
-     *     down, or a group needs one of its members
+     *     down, or the cluster needs one of its members, its vote or its address as a seed
      */
     public synchronized int forget(String name, Deadline deadline) {
         ClusterImage image = authority.confirmedImage(deadline);
+        Map<String, List<String>> seedDependent = seedDependentHosts(monitor.view(image), deadline);
         for (int removed = 0; ; removed++) {
             // Check before each removal, because the host may return or another host may fail.
             PlacementView view = monitor.view(image);
             HostImage host = requireHost(view, name);
-            throwIfPresent(HostRemovalPolicy.checkForget(view, host));
+            throwIfPresent(HostRemovalPolicy.checkForget(view, voters(), seedDependent, host));
             List<PlacedMember> members = view.membersOn(host);
             if (members.isEmpty()) {
                 commands.propose(new Command.ForgetHost(name), deadline);
@@ -67,6 +81,33 @@ public final class HostRemovalService {
                     new Command.RetireReplica(
                             member.group(), member.uri(), image.group(member.group()).version());
             image = commands.propose(retire, deadline).image();
+        }
+    }
+
+    private MetadataVoters voters() {
+        return MetadataVoters.of(authority.quorumHealth());
+    }
+
+    /** Returns the seed lists of the running hosts whose version needs a seed to restart. */
+    private Map<String, List<String>> seedDependentHosts(PlacementView view, Deadline deadline) {
+        var seeds = new ConcurrentHashMap<String, List<String>>();
+        FanOut.callAll(
+                view.hosts(),
+                host -> {
+                    monitor.status(host)
+                            .filter(_ -> !restartsWithoutSeed(host, deadline))
+                            .ifPresent(status -> seeds.put(host.name(), status.seeds()));
+                    return host;
+                });
+        return seeds;
+    }
+
+    private boolean restartsWithoutSeed(HostImage host, Deadline deadline) {
+        try {
+            return shards.at(host.uri()).owner().formatLevel(deadline.atMost(CALL_TIMEOUT))
+                    >= FormatLevel.EVENT_IDS;
+        } catch (LynseException unknown) {
+            return false;
         }
     }
 

@@ -64,6 +64,11 @@ class VoterPolicyTest {
                     four hosts get three voters              | a         | a b c d                     | a +b +c
                     five hosts get five voters               | a b c     | a b c d e                   | a b c +d +e
                     data hosts do not count                  | a b c     | a b c d e:data              | unchanged
+                    five voters shrink for a drain           | a b c d e | a:draining b c d e          | b c d
+                    shrinking keeps the zones                | a b c d e | a:forgotten b c d e:west    | b e c
+                    five voters outlast a failure            | a b c d e | a:600 b c d e               | unchanged
+                    shrinking needs three healthy voters     | a b c d e | a:draining b:1 c:1 d e      | unchanged
+                    three voters never shrink                | a b c     | a:draining b c              | unchanged
                     five voters are the maximum              | a b c d e | a b c d e f g               | unchanged
                     """)
     void decides(String when, String voters, String hosts, String expected) {

@@ -1,6 +1,7 @@
 package io.lynse.tests.simulation.hosts;
 
 import io.lynse.coordinator.placement.HostRemovalPolicy;
+import io.lynse.coordinator.placement.MetadataVoters;
 import io.lynse.coordinator.placement.PlacedMember;
 import io.lynse.coordinator.placement.PlacementView;
 import io.lynse.metadata.ClusterImage;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An operator who drains and forgets hosts, as far as {@link HostRemovalPolicy} allows, and forces
@@ -31,6 +33,9 @@ final class SimOperator {
 
     /** Long enough for a promotion that is already under way to finish. */
     private static final long FORCE_DELAY = 1_500 * World.MILLI;
+
+    /** The simulated metadata does not run on the hosts. */
+    private static final MetadataVoters EXTERNAL_VOTERS = new MetadataVoters(Set.of(), Set.of());
 
     private final HostSimulation cluster;
     private final Map<ShardGroupId, Long> blockedSince = new HashMap<>();
@@ -49,7 +54,8 @@ final class SimOperator {
                             HostImage listed = view.topology().hosts().get(host.name);
                             if (listed != null
                                     && (!draining
-                                            || HostRemovalPolicy.checkDrain(view, listed)
+                                            || HostRemovalPolicy.checkDrain(
+                                                            view, EXTERNAL_VOTERS, listed)
                                                     .isEmpty())) {
                                 leader.propose(new Command.DrainHost(host.name, draining));
                             }
@@ -129,7 +135,9 @@ final class SimOperator {
     private static void forget(SimPlacementLoop leader, SimHost host) {
         PlacementView view = leader.view();
         HostImage listed = view.topology().hosts().get(host.name);
-        if (listed == null || HostRemovalPolicy.checkForget(view, listed).isPresent()) return;
+        if (listed == null
+                || HostRemovalPolicy.checkForget(view, EXTERNAL_VOTERS, Map.of(), listed)
+                        .isPresent()) return;
         List<PlacedMember> members = view.membersOn(listed);
         if (members.isEmpty()) {
             leader.propose(new Command.ForgetHost(host.name));
