@@ -45,6 +45,11 @@ public final class ClusterConfigFile {
             throw new ConfigException("cluster config " + e.getMessage());
         }
         ConfigValue file = parseJson(path, text);
+        ClusterConfigKeys.ignoredApiKey(file)
+                .ifPresent(
+                        problem -> {
+                            throw new ConfigException("cluster config " + path + ": " + problem);
+                        });
         // Print warnings before validating, because a misspelled key often explains the error that
         // follows.
         Stream.concat(

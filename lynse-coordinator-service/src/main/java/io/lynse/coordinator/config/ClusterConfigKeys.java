@@ -6,6 +6,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the keys of {@code cluster.json} that {@link ClusterConfigFile} does not read. */
@@ -36,7 +37,35 @@ final class ClusterConfigKeys {
     private static final Set<String> REPLICA = Set.of("uri", "state");
     private static final Set<String> METADATA = Set.of("owners", "owner");
 
+    private static final List<String> API_KEYS = List.of("api_key", "shard_api_key");
+
     private ClusterConfigKeys() {}
+
+    /**
+     * Finds an API key that is misspelled or not at the top level. If it were ignored, the
+     * coordinator would start without authentication.
+     *
+     * @return the problem and its fix
+     */
+    static Optional<String> ignoredApiKey(ConfigValue value) {
+        var children = new ArrayList<>(elements(value));
+        if (value.isObject()) {
+            for (String key : value.keys()) {
+                ConfigValue child = value.get(key);
+                Optional<String> intended =
+                        Spelling.closest(key, API_KEYS)
+                                .filter(name -> Spelling.isWithin(1, key, name));
+                if (intended.isPresent() && !child.path().equals(intended.get())) {
+                    return Optional.of(
+                            "unknown key '%s' (did you mean '%s' at the top level?); correct or remove it"
+                                    .formatted(child.path(), intended.get()));
+                }
+                // The keys of these two are names that users choose.
+                if (!key.equals("databases") && !key.equals("collections")) children.add(child);
+            }
+        }
+        return children.stream().flatMap(child -> ignoredApiKey(child).stream()).findFirst();
+    }
 
     /**
      * Returns one warning for each unknown key. Values of the wrong type are skipped: the parser

@@ -372,6 +372,21 @@ class ClusterConfigFileTest {
     }
 
     @Test
+    void rejectsAnApiKeyThatItWouldIgnore() {
+        for (String member :
+                List.of(
+                        "\"api-key\": \"hunter2\"",
+                        "\"shardApiKey\": \"hunter2\"",
+                        "\"metadata\": {\"api_key\": \"hunter2\"}")) {
+            String text = "{\"shards\": [{\"primary\": \"http://a:1\"}], " + member + "}";
+            assertThatThrownBy(() -> read(text, StandardCharsets.UTF_8))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("api_key' at the top level")
+                    .hasMessageNotContaining("hunter2");
+        }
+    }
+
+    @Test
     void warnsAboutAMisspeltKeyBeforeItReportsTheKeyAsMissing() {
         assertThatThrownBy(
                         () ->

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +31,10 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
 
     static final ConfigFile NONE = new ConfigFile(null, Map.of(), List.of());
     private static final String SECTION = "server";
+
+    /** The keys whose absence opens a port or deletes data. */
+    private static final Pattern PROTECTIVE_KEY =
+            Pattern.compile(".*api_keys?(_file)?|tls_.*|retention");
 
     /**
      * Reads a config file.
@@ -106,6 +111,7 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
         var section = new LinkedHashMap<String, String>();
         Map<String, String> current = top;
         var warnings = new ArrayList<String>();
+        String misspelledSection = null;
         int number = 0;
         for (String raw : text.lines().toList()) {
             number++;
@@ -118,6 +124,8 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
                 }
                 String name = line.substring(1, line.length() - 1);
                 current = name.equals(SECTION) ? section : new LinkedHashMap<>();
+                misspelledSection =
+                        !name.equals(SECTION) && Spelling.isWithin(1, name, SECTION) ? line : null;
                 if (!name.equals(SECTION)) {
                     warnings.add(
                             "unknown section "
@@ -143,6 +151,11 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
             }
             String key = line.substring(0, equals).strip();
             String value = line.substring(equals + 1).strip();
+            if (misspelledSection != null && PROTECTIVE_KEY.matcher(key).matches()) {
+                throw new SettingsException(
+                        "config file %s, line %d: '%s' has no effect in section %s; rename the section to [server]"
+                                .formatted(path, number, key, misspelledSection));
+            }
             if (current.put(key, value) != null) {
                 warnings.add(JsonKeys.duplicateWarning(key, number));
             }

@@ -11,7 +11,7 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /** Warns at startup if the keys leave a port open to the network, or closed to other nodes. */
-final class KeyWarnings implements ApplicationListener<ApplicationReadyEvent> {
+public final class KeyWarnings implements ApplicationListener<ApplicationReadyEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(KeyWarnings.class);
 
@@ -20,7 +20,8 @@ final class KeyWarnings implements ApplicationListener<ApplicationReadyEvent> {
         warning(event.getApplicationContext().getEnvironment()).ifPresent(log::warn);
     }
 
-    static Optional<String> warning(Environment settings) {
+    /** Returns the warning for these Spring properties, if they need one. */
+    public static Optional<String> warning(Environment settings) {
         if (!settings.getProperty("lynse.http.api-key", "").isEmpty()) return Optional.empty();
         if (!settings.getProperty("lynse.http.api-keys-file", "").isEmpty()) {
             return Optional.of(

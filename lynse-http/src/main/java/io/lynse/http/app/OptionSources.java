@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -31,6 +33,7 @@ final class OptionSources implements IDefaultValueProvider {
     private final Map<String, String> environment;
     private final ConfigFile file;
     private final Map<String, String> origins = new HashMap<>();
+    private final Map<String, String> unresolvedByFlag = new TreeMap<>();
 
     OptionSources(Map<String, String> environment, ConfigFile file) {
         this.environment = environment;
@@ -68,14 +71,15 @@ final class OptionSources implements IDefaultValueProvider {
         if (!(arg instanceof OptionSpec option)) return null;
         for (String variable : variables(option)) {
             String value = environment.get(variable);
-            if (value != null && !value.isBlank()) {
+            if (value != null && !value.isBlank() && !Variables.isServiceLink(variable, value)) {
                 return from("environment variable " + variable, option, value);
             }
         }
         for (String key : keys(option)) {
             String value = file.values().get(key);
             if (value != null) {
-                return from("config file " + file.path() + ", key '" + key + "'", option, value);
+                String source = file.path() == null ? "" : "config file " + file.path() + ", ";
+                return from(source + "key '" + key + "'", option, value);
             }
         }
         return null;
@@ -113,6 +117,23 @@ final class OptionSources implements IDefaultValueProvider {
                         + "; keys are flag names with underscores");
     }
 
+    /**
+     * Checks the environment.
+     *
+     * @throws SettingsException if a variable is misspelled, or if a value refers to a missing one
+     */
+    void checkVariables(ParseResult parsed) {
+        Variables.checkSpelling(
+                environment,
+                parsed.commandSpec().options().stream()
+                        .flatMap(option -> variables(option).stream())
+                        .toList());
+        unresolvedByFlag.forEach(
+                (flag, problem) -> {
+                    if (!parsed.hasMatchedOption(flag)) throw new SettingsException(problem);
+                });
+    }
+
     List<String> warnings() {
         return file.warnings().stream()
                 .map(warning -> "config file " + file.path() + ": " + warning)
@@ -121,6 +142,11 @@ final class OptionSources implements IDefaultValueProvider {
 
     private String from(String origin, OptionSpec option, String value) {
         origins.put(option.longestName(), origin);
+        Variables.unresolvedReference(value, environment)
+                .ifPresent(
+                        problem ->
+                                unresolvedByFlag.put(
+                                        option.longestName(), origin + ": " + problem));
         if (option.type() != Boolean.class && option.type() != boolean.class) return value;
         return switch (value.strip().toLowerCase(Locale.ROOT)) {
             case "1", "yes", "on" -> "true";

@@ -90,6 +90,7 @@ public final class ServeCommand {
                     }
                     try {
                         sources.checkKeys(line.getCommandSpec().options());
+                        sources.checkVariables(parsed);
                         options.check();
                     } catch (SettingsException invalid) {
                         throw new ParameterException(line, invalid.getMessage());

@@ -3,6 +3,7 @@ package io.lynse.http.text;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Suggests the known name that a user probably meant. */
 public final class Spelling {
@@ -14,6 +15,11 @@ public final class Spelling {
      * none is close.
      */
     public static String suggestion(String unknown, Collection<String> known) {
+        return closest(unknown, known).map(name -> " (did you mean '" + name + "'?)").orElse("");
+    }
+
+    /** Returns the known name that is most similar, or empty if none is close. */
+    public static Optional<String> closest(String unknown, Collection<String> known) {
         String typed = normalize(unknown);
         int editsMax = Math.clamp(typed.length() / 3, 1, 3);
         return known.stream()
@@ -23,9 +29,12 @@ public final class Spelling {
                                         || sharesPrefix(typed, normalize(name)))
                 .min(
                         Comparator.<String>comparingInt(name -> distance(typed, normalize(name)))
-                                .thenComparing(n -> n))
-                .map(name -> " (did you mean '" + name + "'?)")
-                .orElse("");
+                                .thenComparing(n -> n));
+    }
+
+    /** Returns whether two names differ only in case, separators and a few typing errors. */
+    public static boolean isWithin(int editsMax, String a, String b) {
+        return distance(normalize(a), normalize(b)) <= editsMax;
     }
 
     /** Removes the differences between snake_case, kebab-case and camelCase. */

@@ -297,6 +297,9 @@ class ServeCommandTest {
                     a.txt  | {"port": 1}            | 2 | must end in .json
                     a.ini  | port = 1~# café        | 2 | not valid UTF-8: invalid byte on line 2
                     a.ini  | [Server]~port = 1      | 0 | unknown section [Server] on line 1 is ignored (did you mean 'server'?)
+                    a.ini  | [Server]~api_key = k   | 2 | rename the section to [server]
+                    a.ini  | api_key = ${NOT_SET}   | 2 | the variable NOT_SET, which is unset or empty
+                    a.json | {"api_key": "$KEY"}    | 2 | placeholder
                     a.ini  | api_key = "k"          | 0 | 'api_key' on line 1 includes its quotes
                     a.ini  | api_key = k # new      | 0 | 'api_key' on line 1 includes the text after #
                     a.ini  | port = 1~port = 2      | 0 | duplicate key 'port' on line 2
@@ -312,6 +315,22 @@ class ServeCommandTest {
         Run run = run(List.of("--config=" + file), Map.of());
         assertThat(run.error()).contains(file.toString(), message);
         assertThat(run.code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void rejectsAMisspelledVariableUnlessTheRightOneIsSet() {
+        Run run = run(List.of(), Map.of("LYNSE_APIKEY", "hunter2"));
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.error()).contains("LYNSE_API_KEY").doesNotContain("hunter2");
+        assertThat(run(List.of(), Map.of("LYNSE_API_KEY", "a", "LYNSE_API_KEY2", "b")).code())
+                .isZero();
+    }
+
+    @Test
+    void ignoresTheVariablesOfAKubernetesService() {
+        var injected =
+                Map.of("LYNSE_PORT", "tcp://10.0.0.1:7637", "LYNSE_SERVICE_HOST", "10.0.0.1");
+        assertThat(run(List.of(), injected).code()).isZero();
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import io.lynse.http.auth.ApiKeys;
 import io.lynse.node.config.HostPort;
 import io.lynse.node.config.NodeConfig;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
+import io.lynse.node.config.Protection;
 import io.lynse.shard.app.ShardMain;
 import io.lynse.shard.app.VectorApi;
 import io.lynse.shard.host.HostException;
@@ -17,6 +18,8 @@ import io.lynse.shard.host.ReplicaHost;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
@@ -24,6 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /** Runs {@code lynse server [--config FILE]}. */
@@ -63,7 +68,15 @@ public final class ServerMain implements Callable<Integer> {
     @Env("LYNSE_ACCEPTED_SHARD_API_KEYS")
     private List<String> acceptedShardApiKeys = List.of();
 
+    @Option(
+            names = "--check",
+            description = "validate the configuration, print the effective settings, and exit")
+    private boolean check;
+
+    @Spec private @Nullable CommandSpec spec;
+
     private @Nullable ClusterBlock cluster;
+    private List<Protection.Request> protections = List.of();
 
     private ServerMain() {}
 
@@ -86,9 +99,14 @@ public final class ServerMain implements Callable<Integer> {
     private Map<String, String> readConfig(@Nullable Path file, Map<String, String> environment) {
         Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
         NodeConfig config = NodeConfig.read(file, environment, home);
-        config.warnings().forEach(warning -> System.err.println("lynse: warning: " + warning));
+        config.warnings().forEach(ServerMain::warn);
         cluster = config.cluster();
+        protections = config.protections();
         return config.flagDefaults();
+    }
+
+    private static void warn(String warning) {
+        System.err.println("lynse: warning: " + warning);
     }
 
     @Override
@@ -97,8 +115,15 @@ public final class ServerMain implements Callable<Integer> {
             throw new SettingsException(
                     "--role and LYNSE_ROLE apply only to lynse serve; use cluster.roles");
         }
+        for (Protection.Request request : protections) {
+            if (!provides(request.protection())) throw request.unmet();
+        }
+        if (cluster == null) validateSingleNode();
+        else validateClusterNode(cluster);
+        var listen = new HostPort(serve.host(), serve.port());
         try {
-            checkPortIsFree("listen", new HostPort(serve.host(), serve.port()));
+            if (check) return printCheck(listen);
+            checkPortIsFree("listen", listen);
             return cluster == null ? startSingleNode() : startClusterNode(cluster);
         } catch (SettingsException invalid) {
             throw invalid;
@@ -111,6 +136,29 @@ public final class ServerMain implements Callable<Integer> {
         }
     }
 
+    private boolean provides(Protection protection) {
+        return switch (protection) {
+            case AUTHENTICATION ->
+                    ApiKeys.of(serve.apiKey()).own() != null || serve.hasApiKeysFile();
+            case NODE_AUTHENTICATION -> cluster == null || nodeKeys().own() != null;
+            case TLS -> serve.tls().hasCertificate();
+        };
+    }
+
+    /** Binds no port, so that the file of a running node can be checked. */
+    private int printCheck(HostPort listen) throws IOException {
+        // Without Spring's setup, every library would log at the debug level.
+        LoggingSystem.get(ServerMain.class.getClassLoader())
+                .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
+        var _ = resolve(listen);
+        ConfigCheck.checkProperties(serve).ifPresent(ServerMain::warn);
+        ConfigCheck.checkDataDirectory(serve.dataDir()).ifPresent(ServerMain::warn);
+        ConfigCheck.effectiveSettings(listen, cluster, Objects.requireNonNull(spec).options())
+                .forEach(System.out::println);
+        System.out.println("The configuration is valid.");
+        return 0;
+    }
+
     private static String explain(RuntimeException failed) {
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
             if (cause instanceof HostException) return String.valueOf(cause.getMessage());
@@ -118,7 +166,7 @@ public final class ServerMain implements Callable<Integer> {
         return CoordinatorStartupFailure.explain(failed);
     }
 
-    private int startSingleNode() {
+    private void validateSingleNode() {
         if (Files.exists(serve.dataDir().resolve(ClusterNodeSettings.STATE_FILE))) {
             throw new SettingsException(
                     "data_dir "
@@ -126,13 +174,16 @@ public final class ServerMain implements Callable<Integer> {
                             + " belongs to a cluster node, but the configuration has no cluster"
                             + " block; add the block, or choose another data_dir");
         }
+    }
+
+    private int startSingleNode() {
         System.out.printf(
                 "Starting Lynse on %s:%d (data: %s)%n",
                 serve.host(), serve.port(), serve.dataDir());
         return ShardMain.startStandalone(NAME, serve);
     }
 
-    private int startClusterNode(ClusterBlock block) throws IOException {
+    private void validateClusterNode(ClusterBlock block) {
         if (!serve.internalRpc()) {
             throw new SettingsException(
                     "a cluster node needs its cluster port; remove --disable-internal-rpc and"
@@ -149,6 +200,10 @@ public final class ServerMain implements Callable<Integer> {
                             + block.grpcPort()
                             + "), such as 3100");
         }
+        var _ = nodeKeys();
+    }
+
+    private int startClusterNode(ClusterBlock block) throws IOException {
         var settings =
                 new ClusterNodeSettings(
                         block, serve.dataDir(), serve.host(), serve.port(), nodeKeys());
@@ -202,8 +257,7 @@ public final class ServerMain implements Callable<Integer> {
         }
     }
 
-    /** Fails early, because the HTTP port is bound only after the node has joined the cluster. */
-    private static void checkPortIsFree(String key, HostPort address) throws IOException {
+    private static InetSocketAddress resolve(HostPort address) throws IOException {
         var socketAddress = new InetSocketAddress(address.host(), address.port());
         if (socketAddress.isUnresolved()) {
             throw new IOException(
@@ -211,6 +265,12 @@ public final class ServerMain implements Callable<Integer> {
                             + address.host()
                             + "'; use an address of this machine, or 0.0.0.0");
         }
+        return socketAddress;
+    }
+
+    /** Fails early, because the HTTP port is bound only after the node has joined the cluster. */
+    private static void checkPortIsFree(String key, HostPort address) throws IOException {
+        InetSocketAddress socketAddress = resolve(address);
         try (var socket = new ServerSocket()) {
             socket.bind(socketAddress);
         } catch (IOException failed) {

@@ -86,6 +86,21 @@ enum ConfigKey {
         return Arrays.stream(values()).anyMatch(key -> key.path.startsWith(path + "."));
     }
 
+    /** Returns the protection that the key's presence in the file asks for. */
+    Optional<Protection> protection() {
+        return switch (this) {
+            case API_KEY, API_KEYS_FILE -> Optional.of(Protection.AUTHENTICATION);
+            case SHARD_API_KEY -> Optional.of(Protection.NODE_AUTHENTICATION);
+            case TLS_CERTIFICATE, TLS_PRIVATE_KEY -> Optional.of(Protection.TLS);
+            default -> Optional.empty();
+        };
+    }
+
+    /** Returns whether the default, used by accident, would delete or hide the existing data. */
+    boolean hasHarmfulDefault() {
+        return this == RETENTION || this == DATA_DIR;
+    }
+
     boolean isList() {
         return this == ROLES
                 || this == SEEDS

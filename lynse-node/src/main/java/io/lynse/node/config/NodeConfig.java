@@ -1,6 +1,7 @@
 package io.lynse.node.config;
 
 import io.lynse.http.app.SettingsException;
+import io.lynse.http.app.Variables;
 import io.lynse.http.text.TextFile;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.node.config.YamlFile.Entry;
@@ -8,10 +9,13 @@ import io.lynse.node.config.YamlFile.Entry;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,10 +25,14 @@ import java.util.Set;
  * @param flagDefaults the values for flags that are not on the command line, by flag name with
  *     underscores; may contain API keys
  * @param cluster the {@code cluster} block, or null for a single node
- * @param warnings one line for each unknown key
+ * @param protections the protections that the settings ask for but may not provide
+ * @param warnings one line for each ignored setting
  */
 public record NodeConfig(
-        Map<String, String> flagDefaults, @Nullable ClusterBlock cluster, List<String> warnings) {
+        Map<String, String> flagDefaults,
+        @Nullable ClusterBlock cluster,
+        List<Protection.Request> protections,
+        List<String> warnings) {
 
     static final int GRPC_PORT = 9400;
     private static final String LISTEN = "localhost:3100";
@@ -57,6 +65,7 @@ public record NodeConfig(
 
     public NodeConfig {
         flagDefaults = Map.copyOf(flagDefaults);
+        protections = List.copyOf(protections);
         warnings = List.copyOf(warnings);
     }
 
@@ -66,7 +75,8 @@ public record NodeConfig(
      * @param file the YAML file, or null if there is none
      * @param home the directory that {@code ~} stands for in {@code data_dir} and {@code
      *     snapshot_root}
-     * @throws SettingsException if the file cannot be read or a value is invalid
+     * @throws SettingsException if the file cannot be read, a name is misspelled or a value is
+     *     invalid
      */
     public static NodeConfig read(@Nullable Path file, Map<String, String> environment, Path home) {
         if (file == null) return parse("configuration", "", environment, home);
@@ -79,6 +89,7 @@ public record NodeConfig(
 
     static NodeConfig parse(String name, String yaml, Map<String, String> environment, Path home) {
         YamlFile file = YamlFile.parse(name, yaml);
+        checkVariableNames(environment);
         Map<ConfigKey, String> values = validatedValues(file, environment);
 
         var flags = new HashMap<String, String>();
@@ -97,8 +108,89 @@ public record NodeConfig(
                 file.has("cluster")
                         || values.keySet().stream()
                                 .anyMatch(key -> key.path.startsWith("cluster."));
+        var warnings = new ArrayList<>(file.warnings());
+        for (String variable : ConfigKey.API_KEY.variables()) {
+            if (environment.getOrDefault(variable, "unset").isBlank()) {
+                warnings.add("environment variable " + variable + " is empty and is ignored");
+            }
+        }
         return new NodeConfig(
-                flags, clustered ? cluster(name, values, file.warnings()) : null, file.warnings());
+                flags,
+                clustered ? cluster(name, values, file.warnings()) : null,
+                protections(file, environment),
+                warnings);
+    }
+
+    private static void checkVariableNames(Map<String, String> environment) {
+        var others = new HashMap<>(environment);
+        LynxDbKeys.PATHS.forEach(path -> others.remove(LynxDbKeys.variable(path)));
+        Variables.checkSpelling(
+                others,
+                Arrays.stream(ConfigKey.values())
+                        .flatMap(key -> key.variables().stream())
+                        .toList());
+    }
+
+    private static List<Protection.Request> protections(
+            YamlFile file, Map<String, String> environment) {
+        var requests = new ArrayList<Protection.Request>();
+        for (var setting : file.entries().entrySet()) {
+            Entry entry = setting.getValue();
+            // A reference with a default, such as ${NAME:-}, can still turn out to be empty.
+            if (!entry.text().isEmpty() && !entry.text().contains("${")) continue;
+            String cause = entry.origin() + ": " + setting.getKey().path + " is empty";
+            setting.getKey()
+                    .protection()
+                    .ifPresent(
+                            protection -> requests.add(new Protection.Request(protection, cause)));
+        }
+        for (String path : LynxDbKeys.PATHS) {
+            Protection protection = LynxDbKeys.SWITCHES.get(path);
+            if (protection == null) continue;
+            Entry entry = lynxDbSetting(path, file, environment);
+            // Without the switch, a certificate shows the intent.
+            if (entry == null && protection == Protection.TLS) {
+                entry = lynxDbSetting("tls.cert_file", file, environment);
+            }
+            if (entry == null || LynxDbKeys.isOff(entry.text())) continue;
+            String cause =
+                    entry.origin()
+                            + ": Lynse ignores LynxDB's '"
+                            + path.substring(0, path.lastIndexOf('.'))
+                            + "' settings";
+            requests.add(new Protection.Request(protection, cause));
+        }
+        return requests;
+    }
+
+    private static @Nullable Entry lynxDbSetting(
+            String path, YamlFile file, Map<String, String> environment) {
+        return overridden(
+                file.lynxDbEntries().get(path),
+                List.of(
+                        LynxDbKeys.variable(path),
+                        LynxDbKeys.variable(path).replace("LYNXDB_", "LYNSE_")),
+                environment);
+    }
+
+    /** Returns the first of the variables that is set, or else the entry of the file. */
+    private static @Nullable Entry overridden(
+            @Nullable Entry entry, List<String> variables, Map<String, String> environment) {
+        for (String variable : variables) {
+            String text = environment.getOrDefault(variable, "").strip();
+            if (!text.isEmpty() && !Variables.isServiceLink(variable, text)) {
+                return new Entry(text, "environment variable " + variable);
+            }
+        }
+        return entry;
+    }
+
+    /** Returns the path of the key that sets a flag such as {@code --storage-s3-bucket}. */
+    public static Optional<String> keyOfFlag(String flag) {
+        return Arrays.stream(ConfigKey.values())
+                .map(key -> key.path)
+                .filter(path -> flag.equals("--" + path.replaceAll("[._]", "-")))
+                .findFirst();
     }
 
     private static String expandHome(String path, Path home) {
@@ -109,12 +201,16 @@ public record NodeConfig(
             YamlFile file, Map<String, String> environment) {
         var values = new EnumMap<ConfigKey, String>(ConfigKey.class);
         for (ConfigKey key : ConfigKey.values()) {
-            Entry entry = file.entries().get(key);
-            for (String variable : key.variables().reversed()) {
-                String text = environment.getOrDefault(variable, "").strip();
-                if (!text.isEmpty()) entry = new Entry(text, "environment variable " + variable);
-            }
+            Entry entry = overridden(file.entries().get(key), key.variables(), environment);
             if (entry == null) continue;
+            if (entry.text().isEmpty()) {
+                if (!key.hasHarmfulDefault()) continue;
+                throw new SettingsException(
+                        entry.origin()
+                                + ": "
+                                + key.path
+                                + " is empty; set a value, or remove the key to use the default");
+            }
             try {
                 key.check.accept(entry.text());
             } catch (IllegalArgumentException invalid) {

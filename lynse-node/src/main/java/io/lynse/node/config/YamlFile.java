@@ -1,7 +1,6 @@
 package io.lynse.node.config;
 
 import io.lynse.http.app.SettingsException;
-import io.lynse.http.text.Spelling;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -17,12 +16,14 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 import java.io.StringReader;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -44,7 +45,16 @@ final class YamlFile {
     private final String name;
     private final Map<ConfigKey, Entry> entries = new EnumMap<>(ConfigKey.class);
     private final Map<String, Integer> lineByPath = new HashMap<>();
+    private final Map<String, Entry> lynxDbEntries = new HashMap<>();
+    private final List<UnknownKey> unknownKeys = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+
+    /** An alias can make a node appear in several places, and even inside itself. */
+    private final Set<Node> usedKeys = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final Set<Node> searchedValues = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private record UnknownKey(String prefix, ScalarNode key) {}
 
     private YamlFile(String name) {
         this.name = name;
@@ -54,16 +64,24 @@ final class YamlFile {
      * Parses a document.
      *
      * @param name the file's name, for messages
-     * @throws SettingsException if the syntax is invalid, a key is repeated, or a value has the
-     *     wrong shape
+     * @throws SettingsException if the syntax is invalid, a key is repeated, misspelled or
+     *     misplaced, or a value has the wrong shape
      */
     static YamlFile parse(String name, String text) {
         var file = new YamlFile(name);
         var options = new LoaderOptions();
         options.setMergeOnCompose(true);
         try {
-            Node root = new Yaml(new SafeConstructor(options)).compose(new StringReader(text));
-            if (root != null) file.readSection("", root);
+            var yaml = new Yaml(new SafeConstructor(options));
+            var documents = new ArrayList<Node>();
+            yaml.composeAll(new StringReader(text)).forEach(documents::add);
+            documents.removeIf(root -> root.getTag().equals(Tag.NULL));
+            if (documents.size() > 1) {
+                throw file.error(
+                        documents.get(1),
+                        "a second YAML document begins; remove the '---' before it");
+            }
+            if (!documents.isEmpty()) file.readSection("", documents.getFirst());
         } catch (MarkedYAMLException invalid) {
             // The exception's own message quotes the line, which may contain a secret.
             var mark = invalid.getProblemMark();
@@ -71,16 +89,27 @@ final class YamlFile {
                     name
                             + (mark == null ? "" : ", line " + (mark.getLine() + 1))
                             + ": invalid YAML: "
-                            + invalid.getProblem()
+                            + String.valueOf(invalid.getProblem())
+                                    .replaceFirst(
+                                            "(undefined alias|tag is not allowed|undefined tag"
+                                                + " handle).*",
+                                            "$1")
                             + ". Check the quotes, and indent with spaces.");
         } catch (YAMLException invalid) {
             throw new SettingsException(name + ": invalid YAML: " + invalid.getMessage());
         }
+        file.rejectNearMisses();
         return file;
     }
 
+    /** Returns the keys of Lynse, including those with an empty value. */
     Map<ConfigKey, Entry> entries() {
         return entries;
+    }
+
+    /** Returns the keys that only LynxDB has, by path. */
+    Map<String, Entry> lynxDbEntries() {
+        return lynxDbEntries;
     }
 
     List<String> warnings() {
@@ -109,30 +138,103 @@ final class YamlFile {
                 throw error(
                         keyNode,
                         "duplicate key '"
-                                + path
+                                + printable(path)
                                 + "', first set on line "
                                 + firstLine
                                 + "; remove one of them");
             }
-            Optional<ConfigKey> key = ConfigKey.at(path);
-            if (key.isPresent()) {
-                String text = text(key.get(), pair.getValueNode());
-                if (!text.isEmpty()) entries.put(key.get(), new Entry(text, origin(keyNode)));
-            } else if (ConfigKey.isSection(path)) {
-                readSection(path + ".", pair.getValueNode());
-            } else {
-                warnings.add(
-                        origin(keyNode)
-                                + ": unknown key '"
-                                + path
-                                + "' is ignored"
-                                + suggestion(prefix, keyNode.getValue()));
+            readKey(prefix, keyNode, pair.getValueNode());
+        }
+    }
+
+    private void readKey(String prefix, ScalarNode keyNode, Node value) {
+        String path = prefix + keyNode.getValue();
+        Optional<ConfigKey> key = ConfigKey.at(path);
+        if (key.isPresent()) {
+            entries.put(key.get(), new Entry(text(key.get(), value), origin(keyNode)));
+        } else if (ConfigKey.isSection(path)
+                || (LynxDbKeys.isSection(path)
+                        && (value instanceof MappingNode || value.getTag().equals(Tag.NULL)))) {
+            readSection(path + ".", value);
+        } else if (LynxDbKeys.isKey(path)) {
+            readLynxDbKey(path, keyNode, value);
+        } else if (LynxDbKeys.SWITCHES.containsKey(path + ".enabled")) {
+            readLynxDbKey(path + ".enabled", keyNode, value); // as in "tls: true"
+        } else {
+            unknownKeys.add(new UnknownKey(prefix, keyNode));
+            searchIgnoredValue(path, value);
+            // In {api_key: a,b} the second part of the value is a key without a value.
+            String subject =
+                    value.getTag().equals(Tag.NULL)
+                            ? "without a value"
+                            : "'" + printable(path) + "'";
+            warnings.add(origin(keyNode) + ": unknown key " + subject + " is ignored");
+            return;
+        }
+        usedKeys.add(keyNode);
+    }
+
+    private void readLynxDbKey(String path, ScalarNode keyNode, Node value) {
+        String text = value instanceof ScalarNode scalar ? text(scalar) : value.getNodeId().name();
+        lynxDbEntries.put(path, new Entry(text, origin(keyNode)));
+        searchIgnoredValue(path, value);
+        warnings.add(origin(keyNode) + ": LynxDB's key '" + path + "' is ignored");
+    }
+
+    /** Collects the keys below an ignored one, because they may be indented too far. */
+    private void searchIgnoredValue(String path, Node value) {
+        if (!searchedValues.add(value)) return;
+        if (value instanceof SequenceNode list) {
+            list.getValue().forEach(item -> searchIgnoredValue(path, item));
+        } else if (value instanceof MappingNode mapping) {
+            for (NodeTuple pair : mapping.getValue()) {
+                if (!(pair.getKeyNode() instanceof ScalarNode key)) continue;
+                unknownKeys.add(new UnknownKey(path + ".", key));
+                searchIgnoredValue(path + "." + key.getValue(), pair.getValueNode());
             }
         }
     }
 
+    private void rejectNearMisses() {
+        for (UnknownKey unknown : unknownKeys) {
+            if (usedKeys.contains(unknown.key())) continue;
+            String typed = unknown.key().getValue();
+            Optional<String> intended = NearMisses.intended(unknown.prefix(), printable(typed));
+            if (intended.isEmpty()) continue;
+            throw error(
+                    unknown.key(),
+                    "unknown key '%s' (did you mean %s?); correct its spelling and indentation, or remove it"
+                            .formatted(
+                                    printable(unknown.prefix() + typed),
+                                    NearMisses.describe(intended.get())));
+        }
+    }
+
+    /** Removes the value from a key such as {@code api_key:secret}, which lacks the space. */
+    private static String printable(String key) {
+        return key.replaceFirst("(?s)\\s*[:=].*", "");
+    }
+
     private String text(ConfigKey key, Node value) {
-        if (value instanceof ScalarNode scalar) return text(scalar);
+        if (!value.getTag().startsWith(Tag.PREFIX)) {
+            throw error(
+                    value,
+                    key.path
+                            + " has a YAML tag, which is not supported; if the value starts with"
+                            + " '!', put it in quotes");
+        }
+        if (value instanceof ScalarNode scalar) {
+            if (!key.isList()
+                    && scalar.isPlain()
+                    && scalar.getEndMark().getLine() > scalar.getStartMark().getLine()) {
+                throw error(
+                        value,
+                        key.path
+                                + " continues on the next line; check the indentation and the space"
+                                + " after each colon");
+            }
+            return text(scalar);
+        }
         if (!key.isList()) {
             throw error(value, key.path + " takes a single value, not a list or a section");
         }
@@ -147,25 +249,6 @@ final class YamlFile {
 
     private static String text(ScalarNode scalar) {
         return scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue().strip();
-    }
-
-    /**
-     * Suggests the section of a key that is indented wrongly, or else a similar key of the same
-     * section.
-     */
-    private static String suggestion(String prefix, String unknown) {
-        List<String> paths = Arrays.stream(ConfigKey.values()).map(key -> key.path).toList();
-        for (String path : paths) {
-            if (path.equals(unknown) || path.endsWith("." + unknown)) {
-                return " (did you mean '" + path + "'? Check the indentation.)";
-            }
-        }
-        return Spelling.suggestion(
-                unknown,
-                paths.stream()
-                        .filter(path -> path.startsWith(prefix))
-                        .map(path -> path.substring(prefix.length()).replaceFirst("\\..*", ""))
-                        .toList());
     }
 
     private SettingsException error(Node at, String message) {

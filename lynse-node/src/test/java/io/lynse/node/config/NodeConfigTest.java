@@ -63,8 +63,8 @@ class NodeConfigTest {
                             "did you mean 'ingest'"),
                     arguments(
                             GUIDE.replace("node_id", "nodeid"),
-                            "cluster.node_id is missing",
-                            "did you mean 'node_id'"),
+                            "line 6: unknown key 'cluster.nodeid'",
+                            "did you mean 'cluster.node_id'"),
                     arguments(GUIDE.replace("\"node-1\"", "\"a b\""), "cluster.node_id", "letters"),
                     arguments(
                             GUIDE.replace("[meta, ingest, query]", "[]"),
@@ -166,7 +166,7 @@ class NodeConfigTest {
                         "data_dir",
                         "/home/ann/.local/share/lynse");
         assertThat(NodeConfig.read(null, Map.of(), HOME))
-                .isEqualTo(new NodeConfig(flags, null, List.of()));
+                .isEqualTo(new NodeConfig(flags, null, List.of(), List.of()));
     }
 
     @Test
@@ -214,16 +214,6 @@ class NodeConfigTest {
                         parse("cluster: {node_id: 010, zone: no, roles: meta, seeds: a}", Map.of())
                                 .cluster());
         assertThat(List.of(cluster.nodeId(), cluster.zone())).containsExactly("010", "no");
-    }
-
-    @Test
-    void unknownKeysGetSuggestions() {
-        assertThat(parse("clustr: {a: b}\nseeds: [a]\nstorage: {s3_buket: b}", Map.of()).warnings())
-                .satisfiesExactly(
-                        warning -> assertThat(warning).contains("'clustr'", "'cluster'"),
-                        warning -> assertThat(warning).contains("'seeds'", "'cluster.seeds'"),
-                        warning ->
-                                assertThat(warning).contains("'storage.s3_buket'", "'s3_bucket'"));
     }
 
     @ParameterizedTest(name = "{1}: {2}")
