@@ -50,6 +50,7 @@ import java.util.Map;
             StatusCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
+            RetentionCommand.class,
             BenchCommand.class,
             CompletionCommand.class,
             HelpCommand.class

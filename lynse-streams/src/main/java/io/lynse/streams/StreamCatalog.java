@@ -2,11 +2,13 @@ package io.lynse.streams;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
+import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.v1.CatalogCollection;
 import io.lynse.wire.v1.CatalogState;
 
@@ -21,26 +23,31 @@ import java.util.Optional;
  *
  * @param collection the collection of all streams, or null before the first event
  * @param generationMin a manifest of this generation or a later one must exist, unless it is 0
+ * @param logSettings null unless a standalone node has recorded them
  * @param inventory the blocks, which are not written to the file; null if they are unknown
  */
 record StreamCatalog(
         @Nullable StoredCollection collection,
         long generationMin,
+        @Nullable LogSettings logSettings,
         @Nullable StreamInventory inventory)
         implements DatasetCatalog {
-    static final StreamCatalog EMPTY = new StreamCatalog(null, 0, StreamInventory.EMPTY);
+    static final StreamCatalog EMPTY = new StreamCatalog(null, 0, null, StreamInventory.EMPTY);
 
     static StreamCatalog decode(CatalogState state) {
+        LogSettings settings =
+                state.hasLogSettings() ? LogSettingsWire.settings(state.getLogSettings()) : null;
         for (CatalogCollection each : state.getCollectionsList()) {
             if (each.getCollectionId() == StoredCollection.RESERVED_ID.value()) {
                 return new StreamCatalog(
                         new StoredCollection(
                                 StoredCollection.RESERVED_ID, new Lsn(each.getCreatedLsn())),
                         state.getStreamGenerationMin(),
+                        settings,
                         null);
             }
         }
-        return EMPTY;
+        return new StreamCatalog(null, 0, settings, StreamInventory.EMPTY);
     }
 
     @Override
@@ -55,6 +62,7 @@ record StreamCatalog(
 
     @Override
     public void writeTo(CatalogState.Builder out) {
+        if (logSettings != null) out.setLogSettings(LogSettingsWire.message(logSettings));
         if (collection == null) return;
         out.setStreamGenerationMin(generationMin)
                 .addCollectionsBuilder()

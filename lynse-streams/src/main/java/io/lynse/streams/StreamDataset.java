@@ -5,6 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.event.IngestEntries;
 import io.lynse.query.source.EventSource;
@@ -69,6 +70,7 @@ public final class StreamDataset implements Dataset, EventSource {
     private final long generationAtOpen;
 
     private volatile @Nullable StoredCollection collection;
+    private volatile @Nullable LogSettings logSettings;
     private volatile Runnable requestCheckpoint = () -> {};
     // The last entry that must not be applied again. Accessed only by the apply thread.
     private Lsn applied;
@@ -83,6 +85,7 @@ public final class StreamDataset implements Dataset, EventSource {
         StreamSettings settings = resources.settings;
         counters = resources.counters();
         collection = catalog.collection();
+        logSettings = catalog.logSettings();
         generationAtOpen = catalog.generationMin();
         table =
                 new StreamTable(
@@ -175,7 +178,10 @@ public final class StreamDataset implements Dataset, EventSource {
     @Override
     public DatasetCatalog catalog() {
         return new StreamCatalog(
-                collection, Math.max(generationAtOpen, commits.generation()), inventory());
+                collection,
+                Math.max(generationAtOpen, commits.generation()),
+                logSettings,
+                inventory());
     }
 
     private @Nullable StreamInventory inventory() {
@@ -191,6 +197,11 @@ public final class StreamDataset implements Dataset, EventSource {
         var inventory = new StreamInventory(table.lastSequence(), blocks);
         // Checked last, because closing the table empties it, and all blocks would appear expired.
         return table.isClosed() || availability.unavailableReason() != null ? null : inventory;
+    }
+
+    /** Returns the settings that a standalone node has recorded, or null. */
+    public @Nullable LogSettings logSettings() {
+        return logSettings;
     }
 
     /** Returns whether the replica has ever stored an event. */
@@ -241,6 +252,9 @@ public final class StreamDataset implements Dataset, EventSource {
 
     @Override
     public ApplyResult.Result apply(Lsn lsn, Operation operation) {
+        // The settings are in the catalog, so the manifest's LSN does not cover them.
+        if (operation instanceof StreamOperation.RecordSettings(LogSettings settings))
+            logSettings = settings;
         // An unpinned copy of a live directory can have a manifest that is newer than its catalog.
         if (lsn.compareTo(applied) <= 0) {
             availability.requireWritable();
@@ -250,13 +264,15 @@ public final class StreamDataset implements Dataset, EventSource {
                 switch ((StreamOperation) operation) {
                     case StreamOperation.Append append -> append(lsn, append);
                     case StreamOperation.Expire(long beforeMillis) -> expire(lsn, beforeMillis);
+                    case StreamOperation.RecordSettings _ -> new ApplyResult.DatabaseChanged();
                     case StreamOperation.RecordRemote remote -> recordRemote(lsn, remote);
                     case StreamOperation.Seal(long openSinceMillis) -> seal(lsn, openSinceMillis);
                     case StreamOperation.Malformed(LynseError error) ->
                             new ApplyResult.Rejected(error);
                 };
-        // A malformed entry must not hide the appends that a suspension skipped before it.
-        if (!(operation instanceof StreamOperation.Malformed)) applied = lsn;
+        // An entry that succeeds during a suspension must not hide the skipped appends before it.
+        if (!(operation instanceof StreamOperation.Malformed
+                || operation instanceof StreamOperation.RecordSettings)) applied = lsn;
         return result;
     }
 
@@ -266,7 +282,10 @@ public final class StreamDataset implements Dataset, EventSource {
     private static ApplyResult.Result resultOfCommitted(StreamOperation operation) {
         return switch (operation) {
             case StreamOperation.Append append -> new ApplyResult.EventsAppended(append.events());
-            case StreamOperation.Expire _, StreamOperation.RecordRemote _, StreamOperation.Seal _ ->
+            case StreamOperation.Expire _,
+                    StreamOperation.RecordSettings _,
+                    StreamOperation.RecordRemote _,
+                    StreamOperation.Seal _ ->
                     new ApplyResult.DatabaseChanged();
             case StreamOperation.Malformed(LynseError error) -> new ApplyResult.Rejected(error);
         };

@@ -15,6 +15,7 @@ import io.lynse.storage.entry.WriteId;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
+import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
@@ -104,6 +105,11 @@ public final class StreamEntries {
     }
 
     private static DecodedEntry expire(ExpireBlocks message) {
+        if (message.hasSettings()) {
+            return DecodedEntry.anonymous(
+                    new StreamOperation.RecordSettings(
+                            LogSettingsWire.settings(message.getSettings())));
+        }
         require(message.getArrivedBeforeMillis() >= 0, "arrived_before_millis is out of range");
         return DecodedEntry.anonymous(new StreamOperation.Expire(message.getArrivedBeforeMillis()));
     }

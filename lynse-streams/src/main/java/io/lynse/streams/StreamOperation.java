@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
+import io.lynse.model.LogSettings;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.entry.Operation;
 import io.lynse.streams.block.NamedBatch;
@@ -44,6 +45,14 @@ public sealed interface StreamOperation extends Operation {
         @Override
         public boolean dropsCollections() {
             return true;
+        }
+    }
+
+    /** Records the settings of a standalone node. Its entry is an expiry that drops nothing. */
+    record RecordSettings(LogSettings settings) implements StreamOperation {
+        @Override
+        public boolean needsDiskSpace() {
+            return false;
         }
     }
 

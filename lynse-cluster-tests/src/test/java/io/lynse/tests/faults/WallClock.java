@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** A wall clock for one node that can be shifted while the node runs. Requires a C compiler. */
-final class WallClock {
+public final class WallClock {
 
     private static final String SOURCE = "/faults/wall_clock.c";
 
@@ -28,7 +28,7 @@ final class WallClock {
     /**
      * Compiles the library that a process must preload to use such a clock, and returns its path.
      */
-    static Path compile(Path directory) throws IOException {
+    public static Path compile(Path directory) throws IOException {
         Path source = directory.resolve("wall_clock.c");
         try (InputStream resource =
                 Objects.requireNonNull(WallClock.class.getResourceAsStream(SOURCE))) {
@@ -39,13 +39,13 @@ final class WallClock {
         return library;
     }
 
-    static WallClock of(Path library, Path directory, String node) throws IOException {
+    public static WallClock of(Path library, Path directory, String node) throws IOException {
         var clock = new WallClock(library, directory.resolve(node + ".clock"));
         clock.set(Duration.ZERO);
         return clock;
     }
 
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of("LD_PRELOAD", library.toString(), "WALL_CLOCK_OFFSET", offset.toString());
     }
 
@@ -54,7 +54,7 @@ final class WallClock {
      *
      * @param shift the offset from the host's clock; may be negative
      */
-    void set(Duration shift) throws IOException {
+    public void set(Duration shift) throws IOException {
         ByteBuffer seconds =
                 ByteBuffer.allocate(Long.BYTES)
                         .order(ByteOrder.nativeOrder())

@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.restore.RestoreService;
+import io.lynse.http.retention.LogSettingsService;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamDistribution;
 import io.lynse.metadata.ClusterImage;
@@ -23,6 +24,7 @@ final class ClusterSummaryController {
     private final ClusterHealth health;
     private final RestoreService restores;
     private final StreamCensus streams;
+    private final LogSettingsService logSettings;
     private final @Nullable HostStatusJson hosts;
 
     /**
@@ -35,11 +37,13 @@ final class ClusterSummaryController {
             ClusterHealth health,
             RestoreService restores,
             StreamCensus streams,
+            LogSettingsService logSettings,
             @Nullable HostStatusJson hosts) {
         this.authority = authority;
         this.health = health;
         this.restores = restores;
         this.streams = streams;
+        this.logSettings = logSettings;
         this.hosts = hosts;
     }
 
@@ -55,6 +59,7 @@ final class ClusterSummaryController {
         restores.summary().ifPresent(restore -> restore.addTo(data));
         distribution.addTo(data, image.collections().size());
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
+        data.put("retention", logSettings.status().toJson());
         return Map.of("data", data);
     }
 }

@@ -7,6 +7,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.health.HealthController;
+import io.lynse.http.retention.LogSettingsService;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -26,6 +27,7 @@ class CoordinatorHealth {
             ClusterHealth health,
             ClusterStatusController status,
             RestoreService restores,
+            LogSettingsService logSettings,
             ObjectProvider<HostMonitor> hosts) {
         HostMonitor monitor = hosts.getIfAvailable();
         String name = monitor == null ? "this coordinator" : settings.coordinatorId();
@@ -35,10 +37,13 @@ class CoordinatorHealth {
                     var reported = new ArrayList<>(status.metadataProblems());
                     reported.addAll(ClusterUploads.problems(authority.image(), health));
                     // An equal node's members already report the version of its coordinator.
-                    return observer.diagnose(
-                            reported,
-                            restores.progress().orElse(null),
-                            monitor == null ? status.peerVersions() : Map.of());
+                    return logSettings
+                            .status()
+                            .addProblems(
+                                    observer.diagnose(
+                                            reported,
+                                            restores.progress().orElse(null),
+                                            monitor == null ? status.peerVersions() : Map.of()));
                 });
     }
 }

@@ -12,6 +12,7 @@ import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
+import io.lynse.http.retention.LogSettingsService;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.LeaseImage;
 
@@ -63,8 +64,9 @@ class CoordinatorPeering {
     }
 
     @Bean
-    PeerController peerController(MonitorScheduler heartbeat, CoordinatorKeys keys) {
-        return new PeerController(heartbeat, keys);
+    PeerController peerController(
+            MonitorScheduler heartbeat, CoordinatorKeys keys, LogSettingsService logSettings) {
+        return new PeerController(heartbeat, keys, logSettings);
     }
 
     /**

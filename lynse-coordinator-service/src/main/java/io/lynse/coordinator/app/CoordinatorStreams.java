@@ -1,13 +1,18 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.stream.ClusterLogBackend;
+import io.lynse.coordinator.stream.ClusterLogDeployment;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.retention.LogSettingsService;
+import io.lynse.http.retention.RetentionController;
 import io.lynse.http.shards.RetentionLoop;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamSizes;
@@ -15,6 +20,8 @@ import io.lynse.http.shards.StreamSizes;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+
+import java.nio.file.Path;
 
 /** Adds log streams to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
@@ -32,9 +39,31 @@ class CoordinatorStreams {
     }
 
     @Bean(initMethod = "start")
-    RetentionLoop retentionLoop(ClusterLogBackend backend, LogApiSettings logs) {
-        return new RetentionLoop(
-                backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);
+    LogSettingsService logSettingsService(
+            MetadataAuthority authority,
+            LeaseElector lease,
+            ClusterHealth health,
+            HttpPeers peers,
+            ClusterLogBackend backend,
+            RestoreService restores,
+            CoordinatorSettings settings,
+            LogApiSettings logs) {
+        Path cache = settings.statePath();
+        return new LogSettingsService(
+                new ClusterLogDeployment(authority, lease, health, peers, backend, restores),
+                settings.coordinatorId(),
+                logs,
+                cache.resolveSibling(cache.getFileName() + ".clock"));
+    }
+
+    @Bean
+    RetentionController retentionController(LogSettingsService settings) {
+        return new RetentionController(settings);
+    }
+
+    @Bean(initMethod = "start")
+    RetentionLoop retentionLoop(ClusterLogBackend backend, LogSettingsService settings) {
+        return new RetentionLoop(backend, settings);
     }
 
     @Bean
@@ -42,7 +71,7 @@ class CoordinatorStreams {
             MetadataAuthority authority,
             ClusterHealth health,
             ClusterLogBackend backend,
-            LogApiSettings logs,
+            LogSettingsService settings,
             RestoreService restores,
             ObjectProvider<HostStatusJson> hosts) {
         var census =
@@ -50,8 +79,8 @@ class CoordinatorStreams {
                         backend::shards,
                         backend::isAvailable,
                         StreamSizes.byQuery(),
-                        logs.partitionCount());
+                        () -> settings.current().partitionCount());
         return new ClusterSummaryController(
-                authority, health, restores, census, hosts.getIfAvailable());
+                authority, health, restores, census, settings, hosts.getIfAvailable());
     }
 }

@@ -4,12 +4,15 @@ import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.peer.PeerJson;
+import io.lynse.coordinator.peer.SettingsReportJson;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.retention.LogSettingsService;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -27,25 +30,40 @@ final class PeerController {
 
     private final MonitorScheduler monitors;
     private final CoordinatorKeys keys;
+    private final LogSettingsService logSettings;
 
-    PeerController(MonitorScheduler monitors, CoordinatorKeys keys) {
+    PeerController(
+            MonitorScheduler monitors, CoordinatorKeys keys, LogSettingsService logSettings) {
         this.monitors = monitors;
         this.keys = keys;
+        this.logSettings = logSettings;
     }
 
     @PostMapping(HttpPeers.PATH)
     void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        if (!keys.accepts(request.getHeader(CoordinatorKeys.HEADER))) {
-            throw new LynseException(
-                    new LynseError.Unauthorized(
-                            "this route accepts only coordinators of this cluster; check"
-                                    + " --shard-api-key"));
-        }
+        authenticate(request);
         byte[] body = request.getInputStream().readNBytes(BODY_MAX + 1);
         if (body.length > BODY_MAX) {
             throw new LynseException(new LynseError.PayloadTooLarge(body.length, BODY_MAX));
         }
         monitors.onPeerMessage(PeerJson.decode(body));
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+    }
+
+    /** Returns this coordinator's own log settings and clocks. */
+    @GetMapping(HttpPeers.PATH)
+    void report(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        authenticate(request);
+        response.setContentType("application/json");
+        response.getOutputStream().write(SettingsReportJson.encode(logSettings.report()));
+    }
+
+    private void authenticate(HttpServletRequest request) {
+        if (!keys.accepts(request.getHeader(CoordinatorKeys.HEADER))) {
+            throw new LynseException(
+                    new LynseError.Unauthorized(
+                            "this route accepts only coordinators of this cluster; check"
+                                    + " --shard-api-key"));
+        }
     }
 }

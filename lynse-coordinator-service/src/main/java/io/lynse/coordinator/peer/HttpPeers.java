@@ -2,6 +2,7 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
+import io.lynse.http.retention.SettingsReport;
 import io.lynse.http.tls.CertificateRejection;
 import io.lynse.http.tls.Tls;
 
@@ -13,7 +14,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +37,8 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
 
     /** Limits the messages in flight if a coordinator hangs. Further messages are dropped. */
     private static final int IN_FLIGHT_MAX = 64;
+
+    private static final int REPORT_BYTES_MAX = 64 << 10;
 
     private final String self;
     private final Supplier<LeaseStatus> status;
@@ -83,7 +90,10 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
         if (uri.equals(self) || !inFlight.tryAcquire()) return;
         HttpRequest request;
         try {
-            request = request(uri, message);
+            request =
+                    request(uri)
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.encode(message)))
+                            .build();
         } catch (IllegalArgumentException invalidAddress) {
             inFlight.release();
             log.atWarn()
@@ -127,15 +137,35 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
                         });
     }
 
-    private HttpRequest request(String uri, Message message) {
+    /** Reads the log settings of the other coordinators in parallel, and omits those that fail. */
+    public List<SettingsReport> settingsOf(List<String> uris) {
+        List<CompletableFuture<Optional<SettingsReport>>> reports =
+                uris.stream().filter(uri -> !uri.equals(self)).map(this::requestSettings).toList();
+        return reports.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+    }
+
+    private CompletableFuture<Optional<SettingsReport>> requestSettings(String uri) {
+        return CompletableFuture.completedFuture(uri)
+                .thenCompose(
+                        _ ->
+                                client.sendAsync(
+                                        request(uri).build(),
+                                        HttpResponse.BodyHandlers.limiting(
+                                                HttpResponse.BodyHandlers.ofByteArray(),
+                                                REPORT_BYTES_MAX)))
+                .thenApply(response -> Optional.of(SettingsReportJson.decode(response.body())))
+                .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> Optional.empty());
+    }
+
+    private HttpRequest.Builder request(String uri) {
         var request =
                 HttpRequest.newBuilder(URI.create(uri + PATH))
                         .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json");
         if (keys.api() != null) request.header("Authorization", "Bearer " + keys.api());
         if (keys.shard().own() != null) request.header(CoordinatorKeys.HEADER, keys.shard().own());
-        return request.POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.encode(message)))
-                .build();
+        return request;
     }
 
     @Override

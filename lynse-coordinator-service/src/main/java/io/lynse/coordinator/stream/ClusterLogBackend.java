@@ -101,7 +101,7 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     }
 
     /** Returns whether any group is known to have a stream. */
-    private boolean hasStreams() {
+    boolean hasStreams() {
         return hasStoredEvents || health.hasStreams();
     }
 

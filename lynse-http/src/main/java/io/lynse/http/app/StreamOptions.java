@@ -2,6 +2,8 @@ package io.lynse.http.app;
 
 import io.lynse.http.text.Quantities;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Option;
 
 import java.util.LinkedHashMap;
@@ -23,11 +25,11 @@ final class StreamOptions {
     @Option(
             names = "--retention",
             paramLabel = "DURATION",
-            defaultValue = "7d",
             description =
-                    "how long log events are kept after they arrive; default ${DEFAULT-VALUE}")
+                    "how long log events are kept after they arrive; default: the recorded value,"
+                            + " or 7d")
     @Env("LYNSE_RETENTION")
-    private String retention = "7d";
+    private @Nullable String retention;
 
     @Option(
             names = "--storage-compression",
@@ -66,12 +68,9 @@ final class StreamOptions {
     @Option(
             names = "--cluster-partition-count",
             paramLabel = "N",
-            defaultValue = "256",
-            description =
-                    "partitions to which the hosts of log events are hashed; default"
-                            + " ${DEFAULT-VALUE}")
+            description = "partitions to which the hosts of log events are hashed; default 256")
     @Env("LYNSE_CLUSTER_PARTITION_COUNT")
-    private int partitionCount = 256;
+    private @Nullable Integer partitionCount;
 
     @Option(
             names = "--ingest-es-compat-advertised-version",
@@ -96,9 +95,11 @@ final class StreamOptions {
      */
     Map<String, Object> springProperties() {
         var properties = new LinkedHashMap<String, Object>();
-        properties.put(
-                "lynse.logs.retention",
-                parsed("--retention", retention, Quantities::duration).toMillis() + "ms");
+        if (retention != null) {
+            properties.put(
+                    "lynse.logs.retention",
+                    parsed("--retention", retention, Quantities::duration).toMillis() + "ms");
+        }
         properties.put("lynse.logs.compression", codec());
         properties.put(
                 "lynse.logs.flush-threshold",
@@ -110,9 +111,11 @@ final class StreamOptions {
         properties.put(
                 "lynse.logs.max-concurrent-queries",
                 within("--query-max-concurrent", maxConcurrentQueries, 1_000_000));
-        properties.put(
-                "lynse.logs.partition-count",
-                within("--cluster-partition-count", partitionCount, 65_536));
+        if (partitionCount != null) {
+            properties.put(
+                    "lynse.logs.partition-count",
+                    within("--cluster-partition-count", partitionCount, 65_536));
+        }
         properties.put("lynse.logs.elasticsearch-version", elasticsearchVersion);
         if (!otlpListen.equals("off")) properties.put("lynse.logs.otlp-listen", otlpAddress());
         return properties;

@@ -92,7 +92,7 @@ public final class AccessPolicy {
                 /coordinator_status /api/v1/query /api/v1/query/explain /api/v1/tail /api/v1/fields
                 /api/v1/sources /api/v1/indexes /api/v1/histogram /api/v1/stats /api/v1/status
                 /api/v1/collections /api/v1/cluster/health /api/v1/cluster/status
-                /api/v1/cluster/events /api/v1/cluster/activity
+                /api/v1/cluster/events /api/v1/cluster/activity /api/v1/cluster/retention
                 """);
         add(
                 routes,
@@ -131,7 +131,7 @@ public final class AccessPolicy {
                 /cluster/add-replica /cluster/remove-replica /cluster/mark-stale /cluster/rebuild
                 /cluster/move /cluster/force-promote /cluster/restore-group /cluster/resume-uploads
                 /cluster/set-min-active-members /cluster/add-group /cluster/change-owners
-                /cluster/drain /cluster/forget
+                /cluster/drain /cluster/forget /cluster/set-retention
                 """);
         return Map.copyOf(routes);
     }

@@ -6,6 +6,7 @@ import io.lynse.http.backend.LogBackend;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
@@ -47,6 +48,7 @@ public final class IngestRequest {
     private final HttpServletRequest http;
     private final HttpServletResponse response;
     private final LogBackend backend;
+    private final ActiveLogSettings settings;
     private final int partitionCount;
     private final RetryKeys retryKeys;
     private final IngestMeters meters;
@@ -68,7 +70,7 @@ public final class IngestRequest {
             HttpServletRequest http,
             HttpServletResponse response,
             LogBackend backend,
-            int partitionCount,
+            ActiveLogSettings settings,
             RetryKeys retryKeys,
             IngestMeters meters,
             Deadline deadline)
@@ -76,7 +78,8 @@ public final class IngestRequest {
         this.http = http;
         this.response = response;
         this.backend = backend;
-        this.partitionCount = partitionCount;
+        this.settings = settings;
+        partitionCount = settings.current().partitionCount();
         this.retryKeys = retryKeys;
         this.meters = meters;
         this.deadline = deadline;
@@ -234,7 +237,13 @@ public final class IngestRequest {
         for (PartBuilder shard : shards) parts.addAll(shard.finish());
         IngestReport report =
                 key != null
-                        ? store(new Ingest(parts, arrivalMillis, key, body.finishDigest(), false))
+                        ? store(
+                                new Ingest(
+                                        parts,
+                                        settings.arrivalMillis(),
+                                        key,
+                                        body.finishDigest(),
+                                        false))
                         : storeWithoutKey(parts, partial);
         for (PartBuilder shard : shards)
             shard.batches().forEach(batch -> count(batch, report.outcome(batch.id)));
@@ -251,7 +260,8 @@ public final class IngestRequest {
                 earlier != null ? earlier : new IdempotencyKey(UUID.randomUUID().toString());
         boolean storedInPart = earlier != null;
         try {
-            IngestReport report = store(new Ingest(parts, arrivalMillis, generated, 0, partial));
+            IngestReport report =
+                    store(new Ingest(parts, settings.arrivalMillis(), generated, 0, partial));
             LynseError failure = report.failure();
             storedInPart =
                     failure != null
@@ -263,9 +273,10 @@ public final class IngestRequest {
     }
 
     private IngestReport store(Ingest ingest) {
-        return ingest.parts().isEmpty()
-                ? new IngestReport(ingest)
-                : backend.ingest(ingest, memory, deadline);
+        if (ingest.parts().isEmpty()) return new IngestReport(ingest);
+        IngestReport report = backend.ingest(ingest, memory, deadline);
+        settings.onEventsStored();
+        return report;
     }
 
     private void count(PendingBatch batch, IngestReport.Outcome outcome) {

@@ -2,6 +2,7 @@ package io.lynse.http.ingest;
 
 import io.lynse.http.backend.LogBackend;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.http.route.RouteContext;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -17,11 +18,12 @@ public class IngestRoutes {
     IngestService ingestService(
             ObjectProvider<LogBackend> backend,
             LogApiSettings settings,
+            ObjectProvider<ActiveLogSettings> active,
             RouteContext routeContext,
             MeterRegistry registry) {
         return new IngestService(
                 backend::getObject,
-                settings.partitionCount(),
+                active.getIfAvailable(() -> ActiveLogSettings.of(settings)),
                 routeContext.requestTimeout(),
                 registry);
     }

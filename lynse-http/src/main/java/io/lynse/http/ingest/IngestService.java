@@ -1,6 +1,7 @@
 package io.lynse.http.ingest;
 
 import io.lynse.http.backend.LogBackend;
+import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -19,18 +20,18 @@ import java.util.function.Supplier;
 /** Starts the ingest requests of all protocols. */
 public final class IngestService {
     private final Supplier<LogBackend> backend;
-    private final int partitionCount;
+    private final ActiveLogSettings settings;
     private final Duration requestTimeout;
     private final RetryKeys retryKeys = new RetryKeys();
     private final Map<IngestProtocol, IngestMeters> meters = new EnumMap<>(IngestProtocol.class);
 
     IngestService(
             Supplier<LogBackend> backend,
-            int partitionCount,
+            ActiveLogSettings settings,
             Duration requestTimeout,
             MeterRegistry registry) {
         this.backend = backend;
-        this.partitionCount = partitionCount;
+        this.settings = settings;
         this.requestTimeout = requestTimeout;
         for (IngestProtocol protocol : IngestProtocol.values())
             meters.put(protocol, IngestMeters.register(registry, protocol));
@@ -44,7 +45,7 @@ public final class IngestService {
                 request,
                 Objects.requireNonNull(exchange.getResponse()),
                 backend.get(),
-                partitionCount,
+                settings,
                 retryKeys,
                 Objects.requireNonNull(meters.get(protocol)),
                 Deadline.after(requestTimeout));

@@ -1,6 +1,7 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.backend.LogBackend;
+import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.http.route.RouteContext;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.execution.DistributedQueries;
@@ -48,6 +49,7 @@ public class LogRoutes {
             QueryGate gate,
             TailRoute tail,
             LogApiSettings settings,
+            ObjectProvider<ActiveLogSettings> active,
             ServiceHealth health) {
         LogBackend backend = backends.getIfAvailable();
         if (backend == null) return _ -> {};
@@ -56,7 +58,7 @@ public class LogRoutes {
                 new StatusRoutes(
                         queries,
                         gate,
-                        settings.retention(),
+                        active.getIfAvailable(() -> ActiveLogSettings.of(settings)),
                         backend::replicationFactor,
                         health::isDegraded);
         var servlets = new LinkedHashMap<String, LogServlet>();

@@ -1,6 +1,7 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
 import io.lynse.model.ProductVersion;
 import io.lynse.query.api.LogQueries;
@@ -41,7 +42,7 @@ final class StatusRoutes {
 
     private final LogQueries queries;
     private final QueryGate gate;
-    private final Duration retention;
+    private final ActiveLogSettings settings;
     private final IntSupplier replicationFactor;
     private final BooleanSupplier degraded;
     private final long startNanos = System.nanoTime();
@@ -49,12 +50,12 @@ final class StatusRoutes {
     StatusRoutes(
             LogQueries queries,
             QueryGate gate,
-            Duration retention,
+            ActiveLogSettings settings,
             IntSupplier replicationFactor,
             BooleanSupplier degraded) {
         this.queries = queries;
         this.gate = gate;
-        this.retention = retention;
+        this.settings = settings;
         this.replicationFactor = replicationFactor;
         this.degraded = degraded;
     }
@@ -70,7 +71,7 @@ final class StatusRoutes {
         for (String name : StreamTotals.of(queries.streams(gate.deadline())).names()) {
             var index = new LinkedHashMap<String, Object>();
             index.put("name", name);
-            index.put("retention_period", CatalogueText.goDuration(retention));
+            index.put("retention_period", CatalogueText.goDuration(settings.current().retention()));
             index.put("replication_factor", replicationFactor.getAsInt());
             indexes.add(index);
         }

@@ -49,7 +49,9 @@ public final class RequestFilter implements Filter {
             long nanos = System.nanoTime() - start;
             String path = http.getRequestURI();
             int status = failed ? 500 : httpResponse.getStatus();
-            meters.record(path, status, failed, nanos);
+            // Coordinators poll each other every second, which would dilute the clients' figures.
+            if (status != 200 || !path.equals("/internal/coordinator"))
+                meters.record(path, status, failed, nanos);
             activity.record(path, status, nanos);
             if (log.isDebugEnabled()) {
                 log.atDebug()

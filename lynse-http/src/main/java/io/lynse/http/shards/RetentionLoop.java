@@ -1,6 +1,7 @@
 package io.lynse.http.shards;
 
 import io.lynse.error.LynseException;
+import io.lynse.http.retention.LogSettingsService;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
@@ -11,6 +12,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Drops expired blocks. It reads each shard group periodically, and appends an entry only to a
@@ -48,20 +51,35 @@ public final class RetentionLoop implements AutoCloseable {
 
     private final Target target;
     private final StreamSizes sizes;
-    private final Duration retention;
-    private final LongSupplier clockMillis;
+    private final Supplier<Duration> retention;
+    private final LongSupplier cutoff;
+    private final LongSupplier monotonicMillis;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> lastUncheckedMillis = new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("lynse-retention-", 0).factory());
 
-    public RetentionLoop(
-            Target target, StreamSizes sizes, Duration retention, LongSupplier clockMillis) {
+    public RetentionLoop(Target target, LogSettingsService settings) {
+        this(
+                target,
+                StreamSizes.byQuery(),
+                () -> settings.current().retention(),
+                settings::cutoffMillis,
+                () -> System.nanoTime() / 1_000_000);
+    }
+
+    RetentionLoop(
+            Target target,
+            StreamSizes sizes,
+            Supplier<Duration> retention,
+            LongSupplier cutoff,
+            LongSupplier monotonicMillis) {
         this.target = target;
         this.sizes = sizes;
         this.retention = retention;
-        this.clockMillis = clockMillis;
+        this.cutoff = cutoff;
+        this.monotonicMillis = monotonicMillis;
     }
 
     public void start() {
@@ -69,19 +87,24 @@ public final class RetentionLoop implements AutoCloseable {
     }
 
     private void run() {
-        long intervalMillis =
-                Math.clamp(
-                        retention.toMillis() / 20,
-                        INTERVAL_MIN.toMillis(),
-                        INTERVAL_MAX.toMillis());
+
         try {
             while (true) {
-                Thread.sleep(intervalMillis);
+                awaitNextRound();
                 target.shardsToExpire().forEach(this::startCheck);
             }
         } catch (InterruptedException | RejectedExecutionException closed) {
             log.debug("retention stopped");
         }
+    }
+
+    /** Sleeps in short steps, so that a new retention applies promptly. */
+    private void awaitNextRound() throws InterruptedException {
+        Duration before = retention.get();
+        Deadline due = Deadline.after(Collections.min(List.of(before.dividedBy(20), INTERVAL_MAX)));
+        do {
+            Thread.sleep(INTERVAL_MIN);
+        } while (!due.passed() && retention.get().equals(before));
     }
 
     private void startCheck(QueryShard shard) {
@@ -105,7 +128,8 @@ public final class RetentionLoop implements AutoCloseable {
 
     void check(QueryShard shard) {
         Deadline deadline = Deadline.after(CHECK_TIMEOUT);
-        long cutoffMillis = clockMillis.getAsLong() - retention.toMillis();
+        long cutoffMillis = cutoff.getAsLong();
+        if (cutoffMillis == 0) return;
         List<StreamSummary> streams;
         try {
             streams = sizes.read(shard, deadline);
@@ -128,11 +152,10 @@ public final class RetentionLoop implements AutoCloseable {
     }
 
     private void expireUnchecked(QueryShard shard, long cutoffMillis) {
-        long nowMillis = clockMillis.getAsLong();
+        long nowMillis = monotonicMillis.getAsLong();
         Long lastMillis = lastUncheckedMillis.get(shard.name());
-        // The absolute value keeps a clock that was set back from delaying the entry.
-        if (lastMillis != null && Math.abs(nowMillis - lastMillis) < UNCHECKED_INTERVAL.toMillis())
-            return;
+
+        if (lastMillis != null && nowMillis - lastMillis < UNCHECKED_INTERVAL.toMillis()) return;
         lastUncheckedMillis.put(shard.name(), nowMillis);
         target.expire(shard, cutoffMillis, Deadline.after(UNCHECKED_TIMEOUT));
     }

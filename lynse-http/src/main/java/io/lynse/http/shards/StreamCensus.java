@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -31,7 +32,7 @@ public final class StreamCensus {
     private final Supplier<List<QueryShard>> shards;
     private final Predicate<QueryShard> isAvailable;
     private final StreamSizes sizes;
-    private final int partitionWithoutHost;
+    private final IntSupplier partitionCount;
     private final Map<String, List<StreamSummary>> lastKnown = new ConcurrentHashMap<>();
 
     /**
@@ -44,11 +45,11 @@ public final class StreamCensus {
             Supplier<List<QueryShard>> shards,
             Predicate<QueryShard> isAvailable,
             StreamSizes sizes,
-            int partitionCount) {
+            IntSupplier partitionCount) {
         this.shards = shards;
         this.isAvailable = isAvailable;
         this.sizes = sizes;
-        this.partitionWithoutHost = (int) (HASH_WITHOUT_HOST % partitionCount);
+        this.partitionCount = partitionCount;
     }
 
     /** Reads all groups in parallel. Blocks for about a second at most. */
@@ -61,7 +62,7 @@ public final class StreamCensus {
         }
         return new StreamDistribution(
                 reads.stream().map(Future::resultNow).toList(),
-                partitionWithoutHost % reads.size());
+                (int) (HASH_WITHOUT_HOST % partitionCount.getAsInt()) % reads.size());
     }
 
     private StreamDistribution.GroupStreams read(QueryShard shard, Deadline deadline) {

@@ -15,6 +15,16 @@ Status:
           problems:
             - {code: string, severity: {type: string, enum: [critical, warning, info]}, subject: string, groups: [string],
                cause: string, action: string, command~: string}
+    GET /api/v1/cluster/retention:
+      summary: Show the retention, and each node's setting and clock
+      json:
+        data:
+          retention: string
+          partition_count: integer
+          recorded: boolean
+          nodes: [{node: string, retention: string|null, partition_count: integer|null, clock: string}]
+          silent_nodes: [string]
+          problems: [{code: string, cause: string, action: string}]
     GET /api/v1/cluster/status:
       summary: Summarize the cluster
       json:
@@ -24,6 +34,7 @@ Status:
           index_count: integer
           segment_count: integer
           pending_uploads: integer
+          retention~: object
           object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, groups: [object]}
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
           nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null}]
@@ -59,6 +70,21 @@ Status:
             - {database: string, name: string, description: string|null, dim: integer, dtype: string, rows: integer|null, deleted_rows: integer|null,
                vector_bytes: integer|null, index_mode: string, index_state: string|null, index_problem: string|null,
                groups: [{group: string, rows: integer|null}], unavailable_groups: [string]}
+
+Retention:
+  description: How long log events are kept.
+  routes:
+    POST /cluster/set-retention:
+      summary: Report what a change of the retention would delete, and make it if confirmed
+      description: The retention is required unless accept_clock is true.
+      body: {retention~: {type: string, example: 30d}, accept_clock~: boolean, confirm~: boolean}
+      params:
+        changed: boolean
+        previous: string
+        retention: string
+        deletes:
+          {arrived_before: string, events: integer, stored_bytes: integer, unavailable_groups: [string],
+           streams: [{name: string, events: integer, stored_bytes: integer}]}
 
 Backups:
   description: Each command starts a job, and responds when it ends or after one second. A failed job has status 200. Without an object store, the status is 409.

@@ -50,7 +50,8 @@ class RetentionLoopTest {
                 new RetentionLoop(
                         shard,
                         (_, _) -> List.of(stream),
-                        Duration.ofSeconds(5),
+                        () -> Duration.ofSeconds(5),
+                        () -> NOW_MILLIS - 5_000,
                         () -> NOW_MILLIS)) {
             loop.check(shard);
         }
@@ -78,7 +79,13 @@ class RetentionLoopTest {
                 (_, _) -> {
                     throw suspended;
                 };
-        try (var loop = new RetentionLoop(shard, unreadable, Duration.ofSeconds(5), clock::get)) {
+        try (var loop =
+                new RetentionLoop(
+                        shard,
+                        unreadable,
+                        () -> Duration.ofSeconds(5),
+                        () -> clock.get() - 5_000,
+                        clock::get)) {
             for (long nowMillis : List.of(100_000L, 101_000L, 129_999L, 130_000L)) {
                 clock.set(nowMillis);
                 assertThatThrownBy(() -> loop.check(shard)).isSameAs(suspended);

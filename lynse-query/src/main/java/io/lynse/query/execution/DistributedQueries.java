@@ -17,6 +17,7 @@ import io.lynse.query.plan.ShardStep;
 import io.lynse.query.source.FieldSummary;
 import io.lynse.query.source.StreamSummary;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -152,6 +153,16 @@ public final class DistributedQueries implements LogQueries {
                                         shard.name(),
                                         streams.getOrDefault(shard.name(), List.of())))
                 .toList();
+    }
+
+    /** Returns, for each shard and stream, the size of the blocks that a cutoff would drop. */
+    public List<StreamSummary> expiring(long arrivedBeforeMillis, Deadline deadline) {
+        var streams = new ArrayList<StreamSummary>();
+        new ShardCalls(shards.get(), false, deadline)
+                .callAll(
+                        new ShardRequest.Expiring(arrivedBeforeMillis),
+                        (_, response) -> streams.addAll(ShardResponse.readStreams(response)));
+        return streams;
     }
 
     @Override

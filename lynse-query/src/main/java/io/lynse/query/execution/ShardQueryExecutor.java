@@ -145,6 +145,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
             case ShardRequest.FindFields find ->
                     threads.call(budget, () -> FieldProbe.run(find, snapshot, budget));
             case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams());
+            case ShardRequest.Expiring(long beforeMillis) ->
+                    ShardResponse.streams(snapshot.expiring(beforeMillis));
         };
     }
 

@@ -87,6 +87,12 @@ sealed interface ShardRequest {
 
     record Streams() implements ShardRequest {}
 
+    /**
+     * Asks for the blocks that a cutoff would drop. Like {@link FindFields}, it needs no new
+     * version.
+     */
+    record Expiring(long arrivedBeforeMillis) implements ShardRequest {}
+
     record Fields() implements ShardRequest {}
 
     /**
@@ -108,7 +114,7 @@ sealed interface ShardRequest {
             case Page page -> QueryParser.parse(page.scope.text).version();
             case Live live -> QueryParser.parse(live.text).version();
             case FindFields find -> QueryParser.parse(find.scope.text).version();
-            case Streams _, Fields _ -> 1;
+            case Expiring _, Streams _, Fields _ -> 1;
         };
     }
 
@@ -141,6 +147,7 @@ sealed interface ShardRequest {
                 out.writeLong(live.waitMillis);
             }
             case Streams _ -> out.writeByte(4);
+            case Expiring expiring -> out.writeByte(16).writeLong(expiring.arrivedBeforeMillis);
             case Fields _ -> out.writeByte(5);
             case FindFields find -> {
                 find.scope.write(out.writeByte(6)).writeLong(find.names.size());
@@ -175,6 +182,7 @@ sealed interface ShardRequest {
                 case 4 -> new Streams();
                 case 5 -> new Fields();
                 case 6 -> FindFields.read(in);
+                case 16 -> new Expiring(in.readLong());
                 default -> throw new IllegalArgumentException("unknown kind of query request");
             };
         } catch (IllegalArgumentException malformed) {

@@ -20,6 +20,16 @@ public interface EventSnapshot extends AutoCloseable {
     List<StreamSummary> streams();
 
     /**
+     * Like {@link #streams}, but only with the blocks whose newest event arrived before the given
+     * time. The default suits a source with one block per stream.
+     */
+    default List<StreamSummary> expiring(long arrivedBeforeMillis) {
+        return streams().stream()
+                .filter(each -> each.oldestArrivalMillis() < arrivedBeforeMillis)
+                .toList();
+    }
+
+    /**
      * Returns the chunks of a stream that can have events in both ranges, in no particular order.
      * An unknown stream has none. Throws Unavailable if one of the files is corrupt.
      *

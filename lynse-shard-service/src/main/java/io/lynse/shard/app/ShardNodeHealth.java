@@ -3,6 +3,7 @@ package io.lynse.shard.app;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
 import io.lynse.http.health.HealthController;
+import io.lynse.http.retention.LogSettingsService;
 import io.lynse.shard.diagnosis.LocalDiagnosis;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
@@ -28,19 +29,25 @@ class ShardNodeHealth {
             MemberDriver member,
             MetadataOwner owner,
             CheckpointUploader uploader,
+            LogSettingsService logSettings,
             StandaloneRestore restore) {
         return new HealthController(
                 () -> {
                     var assignment = membership.state().persistent().assignment();
-                    return new LocalDiagnosis(
-                                    assignment == null ? null : assignment.view().group().value(),
-                                    engine.quarantine(),
-                                    fatalFailure(engine, member, owner),
-                                    engine.health().diskLevel(),
-                                    unavailableCollections(engine.health()),
-                                    uploader.report().orElse(null),
-                                    restore.progress().orElse(null))
-                            .report();
+                    return logSettings
+                            .status()
+                            .addProblems(
+                                    new LocalDiagnosis(
+                                                    assignment == null
+                                                            ? null
+                                                            : assignment.view().group().value(),
+                                                    engine.quarantine(),
+                                                    fatalFailure(engine, member, owner),
+                                                    engine.health().diskLevel(),
+                                                    unavailableCollections(engine.health()),
+                                                    uploader.report().orElse(null),
+                                                    restore.progress().orElse(null))
+                                            .report());
                 });
     }
 

@@ -2,10 +2,13 @@ package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.retention.LogSettingsService;
+import io.lynse.http.retention.RetentionController;
 import io.lynse.http.shards.RetentionLoop;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamSizes;
 import io.lynse.shard.database.StandaloneLogBackend;
+import io.lynse.shard.database.StandaloneLogDeployment;
 import io.lynse.shard.grpc.GrpcPeers;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metrics.StreamServiceMetrics;
@@ -46,9 +49,28 @@ class ShardNodeStreams {
     }
 
     @Bean(initMethod = "start")
-    RetentionLoop retentionLoop(StandaloneLogBackend backend, LogApiSettings logs) {
-        return new RetentionLoop(
-                backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);
+    LogSettingsService logSettingsService(
+            Engine engine,
+            NodeMembership membership,
+            ReplicaStreams streams,
+            StandaloneLogBackend backend,
+            StandaloneRestore restore,
+            LogApiSettings logs) {
+        return new LogSettingsService(
+                new StandaloneLogDeployment(membership, streams, backend, restore::summary),
+                "this node",
+                logs,
+                engine.storage().directory().resolve("retention.clock"));
+    }
+
+    @Bean
+    RetentionController retentionController(LogSettingsService settings) {
+        return new RetentionController(settings);
+    }
+
+    @Bean(initMethod = "start")
+    RetentionLoop retentionLoop(StandaloneLogBackend backend, LogSettingsService settings) {
+        return new RetentionLoop(backend, settings);
     }
 
     @Bean
@@ -57,12 +79,12 @@ class ShardNodeStreams {
             Engine engine,
             StandaloneLogBackend backend,
             CheckpointUploader uploader,
-            LogApiSettings logs) {
+            LogSettingsService settings) {
         return new StandaloneStatusController(
                 restore,
                 engine,
-                new StreamCensus(
-                        backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()),
+                new StreamCensus(backend::shards, _ -> true, StreamSizes.byQuery(), () -> 1),
+                settings,
                 uploader);
     }
 

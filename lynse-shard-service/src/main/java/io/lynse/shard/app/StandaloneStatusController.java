@@ -2,6 +2,7 @@ package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
+import io.lynse.http.retention.LogSettingsService;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamDistribution;
 import io.lynse.http.shards.UploadSummary;
@@ -24,16 +25,19 @@ final class StandaloneStatusController {
     private final StandaloneRestore restore;
     private final Engine engine;
     private final StreamCensus streams;
+    private final LogSettingsService logSettings;
     private final CheckpointUploader uploader;
 
     StandaloneStatusController(
             StandaloneRestore restore,
             Engine engine,
             StreamCensus streams,
+            LogSettingsService logSettings,
             CheckpointUploader uploader) {
         this.restore = restore;
         this.engine = engine;
         this.streams = streams;
+        this.logSettings = logSettings;
         this.uploader = uploader;
     }
 
@@ -48,6 +52,7 @@ final class StandaloneStatusController {
         data.put("nodes", List.of(node(serving)));
         distribution.addTo(data, serving ? engine.catalog().collections().size() : 0);
         uploader.report().ifPresent(report -> summary(report).addTo(data));
+        data.put("retention", logSettings.status().toJson());
         return Map.of("data", data);
     }
 

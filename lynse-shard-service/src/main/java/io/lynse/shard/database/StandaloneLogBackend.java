@@ -6,6 +6,7 @@ import io.lynse.http.backend.LogBackend;
 import io.lynse.http.shards.RetentionLoop;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.LogSettings;
 import io.lynse.model.SkippedEvents;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.event.Ingest;
@@ -16,6 +17,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
 
@@ -102,6 +104,13 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
         } finally {
             memory.uncountHeap(entry.size());
         }
+    }
+
+    void record(LogSettings settings, Deadline deadline) {
+        entries.apply(
+                EntryType.EXPIRE_BLOCKS,
+                ExpireBlocks.newBuilder().setSettings(LogSettingsWire.message(settings)).build(),
+                deadline);
     }
 
     @Override

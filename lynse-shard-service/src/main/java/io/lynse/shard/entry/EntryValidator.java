@@ -83,6 +83,7 @@ public final class EntryValidator {
             case StreamOperation.Malformed(var error) -> throw new LynseException(error);
             case StreamOperation.Append _ -> requireWriteId(parsed.decoded().writeId());
             case StreamOperation.Expire _,
+                    StreamOperation.RecordSettings _,
                     StreamOperation.RecordRemote _,
                     StreamOperation.Seal _ -> {}
         }

@@ -3,6 +3,7 @@ package io.lynse.shard.stream;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.model.LogSettings;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.query.execution.ShardQueryExecutor;
@@ -59,6 +60,15 @@ public final class ReplicaStreams {
             return events().hasStoredEvents();
         } catch (LynseException quarantined) {
             return false;
+        }
+    }
+
+    /** Returns the settings that a standalone node has recorded. Returns null in quarantine. */
+    public @Nullable LogSettings logSettings() {
+        try {
+            return events().logSettings();
+        } catch (LynseException quarantined) {
+            return null;
         }
     }
 

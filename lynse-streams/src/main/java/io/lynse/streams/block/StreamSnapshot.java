@@ -95,6 +95,23 @@ public final class StreamSnapshot implements EventSnapshot {
                 .toList();
     }
 
+    @Override
+    public List<StreamSummary> expiring(long arrivedBeforeMillis) {
+        return blocksByStream.entrySet().stream()
+                .map(
+                        each ->
+                                summarize(
+                                        each.getKey(),
+                                        each.getValue().stream()
+                                                .filter(
+                                                        block ->
+                                                                block.lastArrivalMillis()
+                                                                        < arrivedBeforeMillis)
+                                                .toList()))
+                .filter(summary -> summary.blocks() > 0)
+                .toList();
+    }
+
     private static StreamSummary summarize(String name, List<EventBlock> blocks) {
         long stored = 0;
         long buffered = 0;

@@ -1,0 +1,41 @@
+package io.lynse.coordinator.peer;
+
+import io.lynse.http.retention.SettingsReport;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.time.Duration;
+
+/** The JSON form of a {@link SettingsReport}. A value that is null has no key. */
+public final class SettingsReportJson {
+    private SettingsReportJson() {}
+
+    public static byte[] encode(SettingsReport report) {
+        var out =
+                JsonMapper.shared()
+                        .createObjectNode()
+                        .put("node", report.node())
+                        .put("clock_millis", report.clockMillis());
+        if (report.retention() != null) out.put("retention_millis", report.retention().toMillis());
+        if (report.partitionCount() != null) out.put("partition_count", report.partitionCount());
+        if (report.retentionClockMillis() != null)
+            out.put("retention_clock_millis", report.retentionClockMillis());
+        return JsonMapper.shared().writeValueAsBytes(out);
+    }
+
+    /** Throws JacksonException if the body is not a report. */
+    static SettingsReport decode(byte[] body) {
+        JsonNode in = JsonMapper.shared().readTree(body);
+        return new SettingsReport(
+                in.required("node").stringValue(),
+                in.has("retention_millis")
+                        ? Duration.ofMillis(in.path("retention_millis").longValue())
+                        : null,
+                in.has("partition_count") ? in.path("partition_count").intValue() : null,
+                in.required("clock_millis").longValue(),
+                in.has("retention_clock_millis")
+                        ? in.path("retention_clock_millis").longValue()
+                        : null);
+    }
+}

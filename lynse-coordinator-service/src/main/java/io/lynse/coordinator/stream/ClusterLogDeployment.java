@@ -1,0 +1,176 @@
+package io.lynse.coordinator.stream;
+
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.lease.Leadership;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.restore.RestoreService;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.retention.LogDeployment;
+import io.lynse.http.retention.SettingsReport;
+import io.lynse.http.retention.SettingsSurvey;
+import io.lynse.http.retention.SettingsSurvey.NodeRegistry;
+import io.lynse.http.shards.RestoreSummary;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.CoordinatorImage;
+import io.lynse.metadata.LeaseImage;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.LogSettings;
+import io.lynse.query.api.QueryShard;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Keeps the log settings in the metadata, and surveys the coordinators or equal nodes. */
+public final class ClusterLogDeployment implements LogDeployment {
+    /** A coordinator of a {@code cluster.json} that has been gone for this long is not awaited. */
+    private static final Duration SETTLE_TIME = Duration.ofHours(1);
+
+    /** The first level whose processes keep the settings and report their own. */
+    private static final int LEVEL = FormatLevel.EVENT_IDS;
+
+    private record SeenNodes(List<String> names, Deadline settled) {}
+
+    private final MetadataAuthority authority;
+    private final Leadership leadership;
+    private final ClusterHealth health;
+    private final HttpPeers peers;
+    private final ClusterLogBackend backend;
+    private final RestoreService restores;
+    private final boolean startedRestoring;
+    private volatile SeenNodes seen = new SeenNodes(List.of(), Deadline.after(SETTLE_TIME));
+    private volatile Deadline nextRecord = Deadline.after(Duration.ZERO);
+
+    public ClusterLogDeployment(
+            MetadataAuthority authority,
+            Leadership leadership,
+            ClusterHealth health,
+            HttpPeers peers,
+            ClusterLogBackend backend,
+            RestoreService restores) {
+        this.authority = authority;
+        this.leadership = leadership;
+        this.health = health;
+        this.peers = peers;
+        this.backend = backend;
+        this.restores = restores;
+        startedRestoring = restores.isRestoringCluster();
+    }
+
+    @Override
+    public @Nullable LogSettings recorded() {
+        return authority.image().logSettings();
+    }
+
+    @Override
+    public SettingsSurvey survey(Supplier<SettingsReport> own) {
+        ClusterImage image = authority.image();
+        List<String> uris =
+                image.coordinators().values().stream()
+                        .filter(each -> each.formatLevel() >= LEVEL)
+                        .map(CoordinatorImage::uri)
+                        .distinct()
+                        .toList();
+        // Two addresses can lead to one process, whose clock must count once.
+        var reports = new TreeMap<String, SettingsReport>();
+        peers.settingsOf(uris).forEach(report -> reports.put(report.node(), report));
+        SettingsReport self = own.get();
+        reports.put(self.node(), self);
+
+        Topology topology = image.topology();
+        if (topology != null)
+            return new SettingsSurvey(
+                    List.copyOf(topology.hosts().keySet()),
+                    List.copyOf(reports.values()),
+                    NodeRegistry.PERMANENT);
+        List<String> names =
+                image.coordinators().keySet().stream()
+                        .map(LeaseImage.Holder::coordinator)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        if (!names.equals(seen.names())) seen = new SeenNodes(names, Deadline.after(SETTLE_TIME));
+        return new SettingsSurvey(
+                names,
+                List.copyOf(reports.values()),
+                seen.settled().passed() ? NodeRegistry.SETTLED : NodeRegistry.RUNNING_ONLY);
+    }
+
+    @Override
+    public boolean hasStreams() {
+        return backend.hasStreams();
+    }
+
+    /** A cluster that has neither events nor settings for them records nothing. */
+    @Override
+    public boolean recordsAgreement(SettingsSurvey survey) {
+        boolean relevant =
+                hasStreams()
+                        || survey.reports().stream()
+                                .anyMatch(
+                                        each ->
+                                                each.retention() != null
+                                                        || each.partitionCount() != null);
+        return relevant
+                && leadership.heldLease().isPresent()
+                && !restores.isRestoringCluster()
+                && nextRecord.passed();
+    }
+
+    @Override
+    public void record(LogSettings settings, Deadline deadline) {
+        ClusterImage image = authority.confirmedImage(deadline);
+        requireUpgraded(image);
+        ClusterImage after =
+                new LeaderCommands(authority, leadership)
+                        .propose(Command.SetLogSettings.of(settings, image), deadline)
+                        .image();
+        if (settings.equals(after.logSettings())) return;
+        // Each attempt changes the metadata version, even if the owners drop the settings.
+        nextRecord = Deadline.after(Duration.ofMinutes(1));
+        throw outdated("a metadata owner");
+    }
+
+    /** An older leader would expire by its own file, and an older owner drops the settings. */
+    private void requireUpgraded(ClusterImage image) {
+        for (CoordinatorImage each : image.coordinators().values()) {
+            if (each.formatLevel() < LEVEL) throw outdated(each.process().coordinator());
+        }
+        for (ShardGroupImage group : image.groups().values()) {
+            for (MemberImage member : group.members()) {
+                if (health.formatLevel(member.uri()).orElse(LEVEL) < LEVEL)
+                    throw outdated(member.uri());
+            }
+        }
+    }
+
+    private static LynseException outdated(String process) {
+        return new LynseException(
+                new LynseError.Conflict(
+                        process
+                                + " runs a version that does not keep the retention in the"
+                                + " metadata; complete the upgrade first"));
+    }
+
+    @Override
+    public Optional<RestoreSummary> restore() {
+        return startedRestoring ? restores.summary() : Optional.empty();
+    }
+
+    @Override
+    public List<QueryShard> shards() {
+        return backend.shards();
+    }
+}

@@ -1,0 +1,44 @@
+package io.lynse.http.retention;
+
+import static io.lynse.http.retention.Surveys.clocks;
+import static io.lynse.http.retention.Surveys.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.model.LogSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+
+class RetentionStatusTest {
+    private static final LogSettings MONTH = LogSettings.of(Duration.ofDays(30), 256);
+
+    private static List<String> problems(@Nullable LogSettings recorded, SettingsSurvey survey) {
+        return new RetentionStatus(recorded, survey, true)
+                .problems().stream()
+                        .map(each -> each.severity() + " " + each.code() + " " + each.subject())
+                        .toList();
+    }
+
+    @Test
+    void aFileThatDisagreesIsNamedWithoutDegradingTheStatus() {
+        assertThat(problems(MONTH, files("30d 30s unset")))
+                .containsExactly("info retention_mismatch n1, n2");
+        assertThat(problems(MONTH, files("unset unset"))).isEmpty();
+        assertThat(problems(null, files("30d down")))
+                .containsExactly("info retention_not_recorded n1");
+    }
+
+    @Test
+    void aWrongClockIsAWarningAndOrdinaryDowntimeIsNot() {
+        long day = Duration.ofDays(1).toMillis();
+        assertThat(problems(MONTH, clocks(0, 900, -day))).containsExactly("warning clock_skew n2");
+        assertThat(problems(MONTH, clocks(day, day))).containsExactly("info clock_jump retention");
+        assertThat(problems(MONTH, clocks(365 * day)))
+                .containsExactly("warning clock_jump retention");
+        assertThat(problems(MONTH, clocks(-day))).containsExactly("warning clock_jump retention");
+    }
+}

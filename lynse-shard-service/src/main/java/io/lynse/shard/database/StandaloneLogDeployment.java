@@ -1,0 +1,77 @@
+package io.lynse.shard.database;
+
+import io.lynse.http.retention.LogDeployment;
+import io.lynse.http.retention.SettingsReport;
+import io.lynse.http.retention.SettingsSurvey;
+import io.lynse.http.shards.RestoreSummary;
+import io.lynse.model.Deadline;
+import io.lynse.model.LogSettings;
+import io.lynse.query.api.QueryShard;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.stream.ReplicaStreams;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the log settings of a standalone node with its streams, so that every checkpoint and backup
+ * has them. A cluster member has none.
+ *
+ * @param restores describes the restore that this process has run
+ */
+public record StandaloneLogDeployment(
+        NodeMembership membership,
+        ReplicaStreams streams,
+        StandaloneLogBackend backend,
+        Supplier<Optional<RestoreSummary>> restores)
+        implements LogDeployment {
+    private boolean isStandalone() {
+        return membership.state().persistent().assignment() == null;
+    }
+
+    @Override
+    public @Nullable LogSettings recorded() {
+        return isStandalone() ? streams.logSettings() : null;
+    }
+
+    /** The partition count has no effect on a single shard, so it is not reported. */
+    @Override
+    public SettingsSurvey survey(Supplier<SettingsReport> own) {
+        SettingsReport report = own.get();
+        return SettingsSurvey.of(
+                new SettingsReport(
+                        report.node(),
+                        report.retention(),
+                        null,
+                        report.clockMillis(),
+                        report.retentionClockMillis()));
+    }
+
+    @Override
+    public boolean hasStreams() {
+        return isStandalone() && streams.hasStreams();
+    }
+
+    @Override
+    public boolean recordsAgreement(SettingsSurvey survey) {
+        return hasStreams() && survey.reports().getFirst().retention() != null;
+    }
+
+    @Override
+    public void record(LogSettings settings, Deadline deadline) {
+        backend.record(settings, deadline);
+    }
+
+    @Override
+    public Optional<RestoreSummary> restore() {
+        return restores.get();
+    }
+
+    @Override
+    public List<QueryShard> shards() {
+        return backend.shards();
+    }
+}
