@@ -192,7 +192,7 @@ class NodeCommandsIT {
         respondInTurn(
                 emptyNode(
                         "\"voter\": true, \"drained\": false, \"drain_blocked\": \"no meta"
-                            + " node\""));
+                                + " node\""));
 
         assertThatThrownBy(() -> awaitDrain("n1"))
                 .isInstanceOf(CommandFailedException.class)

@@ -17,8 +17,11 @@ public final class FormatLevel {
     /** Also log events with ids, which are stored once. */
     public static final int EVENT_IDS = 3;
 
+    /** Also log settings in the metadata, and the removal of a metadata voter by a drain. */
+    public static final int CLUSTER_SETTINGS = 4;
+
     /** The level of this build. */
-    public static final int LATEST = EVENT_IDS;
+    public static final int LATEST = CLUSTER_SETTINGS;
 
     private FormatLevel() {}
 }

@@ -228,6 +228,7 @@ public final class FormatGate {
         return switch (level) {
             case FormatLevel.STREAMS -> "log streams";
             case FormatLevel.EVENT_IDS -> "ids of log events";
+            case FormatLevel.CLUSTER_SETTINGS -> "log settings in the metadata";
             default -> "text search, attached vectors, blobs and paged reads";
         };
     }

@@ -16,11 +16,11 @@ public enum MetadataAdvice {
     /** The remedy for a cluster of equal nodes whose voters have lost their disks. */
     public static final String RECOVER_FROM_SURVIVORS =
             "keep the data_dir of every other node, start those nodes, and run 'lynse metadata"
-                + " recover --config FILE' on one of them";
+                    + " recover --config FILE' on one of them";
 
     private static final String ORIGINAL_DIRECTORIES =
             "Start the meta nodes with their original data_dir, not a backup. If those directories"
-                + " are lost, "
+                    + " are lost, "
                     + RECOVER_FROM_SURVIVORS;
 
     public static MetadataAdvice of(ClusterImage image) {

@@ -105,7 +105,7 @@ public final class HostRemovalService {
     private boolean restartsWithoutSeed(HostImage host, Deadline deadline) {
         try {
             return shards.at(host.uri()).owner().formatLevel(deadline.atMost(CALL_TIMEOUT))
-                    >= FormatLevel.EVENT_IDS;
+                    >= FormatLevel.CLUSTER_SETTINGS;
         } catch (LynseException unknown) {
             return false;
         }

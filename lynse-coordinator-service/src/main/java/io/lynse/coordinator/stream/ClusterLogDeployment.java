@@ -39,7 +39,7 @@ public final class ClusterLogDeployment implements LogDeployment {
     private static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /** The first level whose processes keep the settings and report their own. */
-    private static final int LEVEL = FormatLevel.EVENT_IDS;
+    private static final int LEVEL = FormatLevel.CLUSTER_SETTINGS;
 
     private record SeenNodes(List<String> names, Deadline settled) {}
 

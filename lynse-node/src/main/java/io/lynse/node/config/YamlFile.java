@@ -92,7 +92,7 @@ final class YamlFile {
                             + String.valueOf(invalid.getProblem())
                                     .replaceFirst(
                                             "(undefined alias|tag is not allowed|undefined tag"
-                                                + " handle).*",
+                                                    + " handle).*",
                                             "$1")
                             + ". Check the quotes, and indent with spaces.");
         } catch (YAMLException invalid) {
