@@ -11,6 +11,7 @@ import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
+import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;
 
@@ -89,6 +90,10 @@ public final class EngineResources implements AutoCloseable {
         namedVectors =
                 new NamedVectorSearcher(
                         searchPool, searcher, segmentIndexes, quantizedVectors, approximateIndexes);
+    }
+
+    public DiskBudget diskBudget() {
+        return storage.diskBudget();
     }
 
     @Override

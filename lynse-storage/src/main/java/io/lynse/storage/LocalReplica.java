@@ -22,7 +22,6 @@ import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /**
  * The local replica, as replication uses it. It holds the data directory for its whole life. The
@@ -220,15 +219,13 @@ public final class LocalReplica implements AutoCloseable {
                                     + opened.directory().path()));
         }
         OpenedDirectory.OpenOptions options = opened.options();
-        LongSupplier availableBytes =
-                () ->
-                        options.settings().space().freeBytes()
-                                - options.settings().effectiveWatermarks().hardFreeBytes();
         snapshotReceiver =
                 new SnapshotReceiver(
                         opened.directory(),
                         options.format(),
-                        availableBytes,
+                        options.resources().diskBudget(),
+                        options.settings().space(),
+                        options.settings().effectiveWatermarks(),
                         this::onReceiverClosed);
         return snapshotReceiver;
     }

@@ -37,6 +37,6 @@ public record StorageSettings(
 
     /** Returns the configured or derived thresholds. The directory must exist. */
     Watermarks effectiveWatermarks() {
-        return watermarks != null ? watermarks : Watermarks.of(space.totalBytes());
+        return Watermarks.orDefaults(watermarks, space);
     }
 }

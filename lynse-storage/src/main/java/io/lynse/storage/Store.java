@@ -105,6 +105,7 @@ public final class Store implements AutoCloseable {
                 new DiskGuard(
                         settings.space(),
                         settings.effectiveWatermarks(),
+                        resources.diskBudget(),
                         checkpoints::freeDiskSpace,
                         this::onSpaceAvailable,
                         resources.newDiskCheckTasks());

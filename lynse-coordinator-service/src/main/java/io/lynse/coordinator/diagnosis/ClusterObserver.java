@@ -11,7 +11,9 @@ import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.QuorumHealth;
 import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.placement.PlacementPolicy;
 import io.lynse.coordinator.placement.PlacementView;
+import io.lynse.coordinator.placement.SpaceShortage;
 import io.lynse.coordinator.shardclient.ChecksumStatus;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.NodeState;
@@ -74,10 +76,12 @@ public final class ClusterObserver {
         ClusterImage image = authority.image();
         var hosts = new ArrayList<SeenHost>();
         int wantedMembers = 1;
+        List<SpaceShortage> shortages = List.of();
         if (monitor != null) {
             PlacementView view = monitor.view();
             image = view.image();
             wantedMembers = view.achievableMembers();
+            shortages = PlacementPolicy.shortages(view);
             for (HostImage host : view.hosts()) {
                 hosts.add(new SeenHost(host.name(), view.livenessOf(host), monitor.failure(host)));
             }
@@ -99,6 +103,7 @@ public final class ClusterObserver {
                                 reported,
                                 health.imageUploads().orElse(null),
                                 restoreProgress));
+        report = SpaceShortages.addTo(report, shortages);
         var problems = new ArrayList<>(report.problems());
         MixedVersions.of(versions(groups, coordinatorVersions)).ifPresent(problems::add);
         return new HealthReport(report.status(), problems);

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.placement;
 
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.FanOut;
@@ -14,6 +15,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.NodeId;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +69,9 @@ public final class HostMonitor implements AutoCloseable {
     private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
     private final PeriodicTask task = new PeriodicTask("lynse-hosts", POLL_INTERVAL, this::pollAll);
 
+    /** Only the polling thread uses this field. */
+    private final StallDetector stalls = new StallDetector();
+
     /** Only the polling thread writes this field. */
     private volatile MemberTimeouts timeouts = MemberTimeouts.NONE;
 
@@ -92,10 +98,19 @@ public final class HostMonitor implements AutoCloseable {
 
     /** Combines an image with the latest observations. */
     PlacementView view(ClusterImage image) {
+        return view(image, timeouts.expired(System.nanoTime()));
+    }
+
+    private PlacementView view(ClusterImage image, Set<String> timedOut) {
         Topology topology = PlacementView.topologyOf(image);
         var liveness = new HashMap<String, HostLiveness>();
+        var disks = new HashMap<String, HostDisk>();
         for (HostImage host : topology.hosts().values()) {
             contact(host).ifPresent(contact -> liveness.put(host.name(), contact.liveness()));
+            contact(host)
+                    .map(HostContact::status)
+                    .map(HostStatus::disk)
+                    .ifPresent(disk -> disks.put(host.name(), disk));
         }
         var responsive = new HashSet<String>();
         for (ShardGroupImage group : image.groups().values()) {
@@ -105,10 +120,12 @@ public final class HostMonitor implements AutoCloseable {
                                 .flatMap(this::contact)
                                 .filter(contact -> contact.failure().isEmpty())
                                 .isPresent();
-                if (hostResponds && isIntact(group, member)) responsive.add(member.uri());
+                boolean stuck =
+                        timedOut.contains(member.uri()) && !group.activeMembers().contains(member);
+                if (hostResponds && !stuck && isIntact(group, member)) responsive.add(member.uri());
             }
         }
-        return new PlacementView(image, liveness, responsive, timeouts.expired(System.nanoTime()));
+        return new PlacementView(image, liveness, responsive, timedOut, disks);
     }
 
     /** Returns a host's last response, or empty if the host is down or has not responded yet. */
@@ -152,19 +169,38 @@ public final class HostMonitor implements AutoCloseable {
         Map<String, HostImage> hosts = PlacementView.topologyOf(image).hosts();
         contacts.keySet().retainAll(hosts.keySet());
         FanOut.callAll(hosts.values(), host -> update(host, image.clusterId()));
-        timeouts = timeouts.observe(unresponsiveMembers(view(image)), System.nanoTime());
+        timeouts = timeouts.observe(stalledMembers(view(image)), System.nanoTime());
+    }
+
+    /** Returns the members that are broken and not recovering, although their hosts are up. */
+    private Set<String> stalledMembers(PlacementView view) {
+        List<PlacedMember> members = view.members();
+        stalls.retain(members.stream().map(PlacedMember::uri).collect(Collectors.toSet()));
+        boolean hasQuorum = authority.quorumHealth().hasQuorum();
+        var stalled = new HashSet<String>();
+        for (PlacedMember member : members) {
+            NodeStatus status = health.node(member.uri()).orElse(null);
+            if (status == null || view.livenessOf(member.host()) != HostLiveness.UP) continue;
+            if (stalls.isStalled(member, status, hasQuorum && isRepairable(view, member)))
+                stalled.add(member.uri());
+        }
+        return stalled;
     }
 
     /**
-     * Returns the members that do not respond to probes although their hosts are up. A member that
-     * reports corrupt data is not included, because its primary rebuilds it.
+     * Returns whether a working primary reaches the member. A member whose rows differ without a
+     * majority may have the correct ones, so only an operator may discard it.
      */
-    private Set<String> unresponsiveMembers(PlacementView view) {
-        return view.members().stream()
-                .filter(member -> view.livenessOf(member.host()) == HostLiveness.UP)
-                .map(PlacedMember::uri)
-                .filter(uri -> health.node(uri).filter(node -> node.report() == null).isPresent())
-                .collect(Collectors.toSet());
+    private boolean isRepairable(PlacementView view, PlacedMember member) {
+        ShardGroupImage group = view.image().group(member.group());
+        return view.image().durability().synchronous()
+                && view.hasResponsivePrimary(group)
+                && health.group(group.id()).filter(GroupStatus::hasPrimary).isPresent()
+                && !health.hasChecksumMismatch(group, member.uri())
+                && health.node(group.primary().uri())
+                        .map(NodeStatus::report)
+                        .filter(primary -> !primary.unreachableMembers().containsKey(member.uri()))
+                        .isPresent();
     }
 
     private HostContact update(HostImage host, String clusterId) {

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Measures how long members have been unresponsive while their hosts were up.
+ * Measures how long members have been {@linkplain StallDetector stalled} while their hosts were up.
  *
- * @param sinceNanos the monotonic time at which each member was first seen unresponsive, by URI
+ * @param sinceNanos the monotonic time at which each member was first seen stalled, by URI
  */
 public record MemberTimeouts(Map<String, Long> sinceNanos) {
 
@@ -25,9 +25,9 @@ public record MemberTimeouts(Map<String, Long> sinceNanos) {
     }
 
     /** Starts or continues the timeouts of the given members, and cancels all others. */
-    public MemberTimeouts observe(Set<String> unresponsive, long nowNanos) {
+    public MemberTimeouts observe(Set<String> stalled, long nowNanos) {
         return new MemberTimeouts(
-                unresponsive.stream()
+                stalled.stream()
                         .collect(
                                 Collectors.toMap(
                                         uri -> uri,

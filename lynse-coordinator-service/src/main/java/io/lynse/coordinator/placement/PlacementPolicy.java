@@ -32,8 +32,9 @@ import java.util.stream.Collectors;
  * is never removed while it is in the in-sync set.
  *
  * <p>A balancing move starts only if it spreads a group over more zones, or narrows a difference of
- * at least two members between hosts. A balanced cluster therefore causes no action. A group
- * without a responsive primary is left to failover.
+ * load between hosts, which {@link DiskUse} derives from member counts and sizes. A balanced
+ * cluster therefore causes no action. No member is placed on a host that it would take below the
+ * soft watermark. A group without a responsive primary is left to failover.
  */
 public final class PlacementPolicy {
 
@@ -42,10 +43,14 @@ public final class PlacementPolicy {
 
     private static final int REPLICATED_MIN_ACTIVE_MEMBERS = 2;
 
+    /** An optional move must leave the group room to grow on its new host. */
+    private static final int BALANCING_SPACE_FACTOR = 2;
+
     private record Move(ShardGroupImage group, HostImage target, Gain gain) {}
 
     private final PlacementView view;
     private final int replicationFactor;
+    private final DiskUse disks;
     private final ProjectedPlacement projected;
     private final PrimaryBalance primaries;
     private final Set<HostImage> hostsWithFailedMembers;
@@ -58,7 +63,8 @@ public final class PlacementPolicy {
     private PlacementPolicy(PlacementView view) {
         this.view = view;
         this.replicationFactor = view.topology().replicationFactor();
-        this.projected = new ProjectedPlacement(view);
+        this.disks = new DiskUse(view);
+        this.projected = new ProjectedPlacement(view, disks);
         this.primaries = new PrimaryBalance(view, projected);
         this.hostsWithFailedMembers =
                 view.members().stream()
@@ -77,6 +83,30 @@ public final class PlacementPolicy {
      */
     public static List<PlacementAction> decide(PlacementView view) {
         return new PlacementPolicy(view).evaluate();
+    }
+
+    /** Returns the groups that stay incomplete only because no host has the space for a member. */
+    public static List<SpaceShortage> shortages(PlacementView view) {
+        var policy = new PlacementPolicy(view);
+        policy.restoreReplicaCounts();
+        return policy.undecided.stream()
+                .flatMap(group -> policy.shortageOf(group).stream())
+                .toList();
+    }
+
+    private Optional<SpaceShortage> shortageOf(ShardGroupImage group) {
+        if (retainedCount(group) >= replicationFactor || !targets(group).isEmpty())
+            return Optional.empty();
+        long bytes = disks.bytesOf(group.id());
+        return freeHosts(group).stream()
+                .map(
+                        host ->
+                                new SpaceShortage(
+                                        group.id(),
+                                        bytes,
+                                        host.name(),
+                                        bytes - disks.spareBytes(host).orElseThrow()))
+                .min(Comparator.comparingLong(SpaceShortage::missingBytes));
     }
 
     private List<PlacementAction> evaluate() {
@@ -194,6 +224,7 @@ public final class PlacementPolicy {
                 Gain gain = projected.gainOfMove(group.id(), target);
                 if (canStartFill(target)
                         && !hasFailedMember(target)
+                        && disks.fits(target, BALANCING_SPACE_FACTOR * disks.bytesOf(group.id()))
                         && gain.compareTo(Gain.NONE) > 0) {
                     moves.add(new Move(group, target, gain));
                 }
@@ -241,8 +272,15 @@ public final class PlacementPolicy {
                 && reliableCount(group) == replicationFactor;
     }
 
-    /** Returns the available hosts that have no member of the group. */
+    /** Returns the hosts that can take a new member of the group. */
     private List<HostImage> targets(ShardGroupImage group) {
+        return freeHosts(group).stream()
+                .filter(host -> disks.fits(host, disks.bytesOf(group.id())))
+                .toList();
+    }
+
+    /** Returns the available hosts that have no member of the group. */
+    private List<HostImage> freeHosts(ShardGroupImage group) {
         List<HostImage> occupied = view.members(group).stream().map(PlacedMember::host).toList();
         return view.hosts().stream()
                 .filter(host -> view.isAvailable(host) && !occupied.contains(host))
@@ -255,6 +293,7 @@ public final class PlacementPolicy {
 
     private void place(ShardGroupImage group, HostImage host) {
         projected.place(group.id(), host);
+        disks.reserve(group.id(), host);
         fills.merge(host.name(), 1, Integer::sum);
         add(group, new Place(group.id(), host.name(), group.version()));
     }

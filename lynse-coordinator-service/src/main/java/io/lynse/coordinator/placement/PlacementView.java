@@ -7,6 +7,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.HostedUri;
 
@@ -20,17 +21,29 @@ import java.util.Set;
  * @param liveness the condition of each host by name; a missing host counts as joining
  * @param responsive the URIs of the members that respond and have intact data
  * @param timedOut the URIs of the members whose {@link MemberTimeouts timeout} has expired
+ * @param disks the last reported disk of each host by name; release 0.2.0 reports none
  */
 public record PlacementView(
         ClusterImage image,
         Map<String, HostLiveness> liveness,
         Set<String> responsive,
-        Set<String> timedOut) {
+        Set<String> timedOut,
+        Map<String, HostDisk> disks) {
 
     public PlacementView {
         liveness = Map.copyOf(liveness);
         responsive = Set.copyOf(responsive);
         timedOut = Set.copyOf(timedOut);
+        disks = Map.copyOf(disks);
+    }
+
+    /** Creates a view in which no host reports its disk. */
+    public PlacementView(
+            ClusterImage image,
+            Map<String, HostLiveness> liveness,
+            Set<String> responsive,
+            Set<String> timedOut) {
+        this(image, liveness, responsive, timedOut, Map.of());
     }
 
     /** Creates a view in which no member has timed out. */

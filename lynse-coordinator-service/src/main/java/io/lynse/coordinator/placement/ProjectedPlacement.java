@@ -24,10 +24,11 @@ import java.util.Objects;
 final class ProjectedPlacement {
 
     /**
-     * The benefit of a move. Distinct zones take precedence over equal member counts.
+     * The benefit of a move. Distinct zones take precedence over equal loads.
      *
      * @param zones the change in the number of distinct zones in the group
-     * @param load the amount by which the source has more members than the target will have
+     * @param load the amount by which the source's load exceeds the target's future load, less the
+     *     margin
      */
     record Gain(int zones, int load) implements Comparable<Gain> {
         static final Gain NONE = new Gain(0, 0);
@@ -40,12 +41,17 @@ final class ProjectedPlacement {
         }
     }
 
+    /** A move must gain more than this, so that a small change of sizes does not reverse it. */
+    private static final int LOAD_MARGIN = DiskUse.MEMBER_WEIGHT / 2;
+
+    private final DiskUse disks;
     private final int replicationFactor;
     private final Map<ShardGroupId, List<PlacedMember>> retained = new HashMap<>();
     private final Map<String, Integer> loads = new HashMap<>();
     private long nextSerial;
 
-    ProjectedPlacement(PlacementView view) {
+    ProjectedPlacement(PlacementView view, DiskUse disks) {
+        this.disks = disks;
         replicationFactor = view.topology().replicationFactor();
         nextSerial = view.topology().nextSerial();
         var surplus = new ArrayList<PlacedMember>();
@@ -71,7 +77,7 @@ final class ProjectedPlacement {
         return List.copyOf(membersOf(group));
     }
 
-    /** Returns the number of members that a host keeps. */
+    /** Returns the total {@linkplain DiskUse#weight weight} of the members that a host keeps. */
     int load(HostImage host) {
         return loads.getOrDefault(host.name(), 0);
     }
@@ -84,6 +90,7 @@ final class ProjectedPlacement {
     /** Returns the benefit of moving the best-suited member of a complete group to a host. */
     Gain gainOfMove(ShardGroupId group, HostImage target) {
         int zoneCost = sharesZone(group, target) ? 1 : 0;
+        int targetLoad = load(target) + disks.weight(group, target);
         return membersOf(group).stream()
                 .map(PlacedMember::host)
                 .map(
@@ -92,7 +99,7 @@ final class ProjectedPlacement {
                                     sharesZone(group, source) || sameZone(source, target);
                             return new Gain(
                                     (redundant ? 1 : 0) - zoneCost,
-                                    load(source) - load(target) - 1);
+                                    load(source) - targetLoad - LOAD_MARGIN);
                         })
                 .max(Comparator.naturalOrder())
                 .orElse(Gain.NONE);
@@ -106,11 +113,15 @@ final class ProjectedPlacement {
     private void add(PlacedMember member) {
         List<PlacedMember> members = membersOf(member.group());
         members.add(member);
-        loads.merge(member.host().name(), 1, Integer::sum);
+        loads.merge(
+                member.host().name(), disks.weight(member.group(), member.host()), Integer::sum);
         if (members.size() <= replicationFactor) return;
         PlacedMember displaced = members.stream().max(worstPlacedLast()).orElseThrow();
         members.remove(displaced);
-        loads.merge(displaced.host().name(), -1, Integer::sum);
+        loads.merge(
+                displaced.host().name(),
+                -disks.weight(displaced.group(), displaced.host()),
+                Integer::sum);
     }
 
     /** Orders by placement quality first, and then by how cheap the removal is. */

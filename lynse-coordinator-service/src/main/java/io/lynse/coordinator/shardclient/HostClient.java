@@ -93,6 +93,7 @@ public final class HostClient {
                         : new NodeId(report.getDialBackNodeId()),
                 report.getCallerAddress(),
                 report.getDiskFreeBytes(),
+                report.hasDisk() ? HostWire.disk(report.getDisk()) : null,
                 report.getHeapUsedBytes(),
                 report.getCpuLoad(),
                 report.getPollingClusterId());

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
 import io.lynse.metadata.HostImage;
+import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 
@@ -22,6 +23,7 @@ import java.util.Set;
  * @param dialBackNodeId the id of the host at the requested dial-back address, or null if none was
  *     requested or the dial failed
  * @param callerAddress the caller's IP address as the host sees it
+ * @param disk null if the host does not report it
  * @param pollingClusterId the cluster that polled the host recently, or empty if none did
  */
 public record HostStatus(
@@ -40,6 +42,7 @@ public record HostStatus(
         @Nullable NodeId dialBackNodeId,
         String callerAddress,
         long diskFreeBytes,
+        @Nullable HostDisk disk,
         long heapUsedBytes,
         double cpuLoad,
         String pollingClusterId) {

@@ -145,6 +145,7 @@ final class FakeSeed {
                 dialled,
                 callerAddress,
                 0,
+                null,
                 0,
                 0,
                 pollingClusterId);

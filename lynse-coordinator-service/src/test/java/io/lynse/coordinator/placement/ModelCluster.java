@@ -9,6 +9,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -34,6 +35,8 @@ final class ModelCluster {
     private final Set<String> usedNames = new HashSet<>();
     private final Set<String> unresponsive = new HashSet<>();
     private final Set<String> timedOut = new HashSet<>();
+    private final Map<String, Long> diskBytes = new HashMap<>();
+    private final Map<ShardGroupId, Long> groupBytes = new HashMap<>();
     private ClusterImage image;
 
     ModelCluster(int groups, int replicationFactor, String... names) {
@@ -53,11 +56,52 @@ final class ModelCluster {
                                 .map(PlacedMember::uri)
                                 .filter(uri -> !unresponsive.contains(uri))
                                 .collect(Collectors.toSet());
-        return new PlacementView(image, liveness, responsive, timedOut);
+        return new PlacementView(image, liveness, responsive, timedOut, disks());
+    }
+
+    /** A member has no data until it is in sync. */
+    private Map<String, HostDisk> disks() {
+        var view = new PlacementView(image, liveness, Set.of());
+        var disks = new HashMap<String, HostDisk>();
+        diskBytes.forEach(
+                (name, total) -> {
+                    var sizes = new HashMap<String, Long>();
+                    for (PlacedMember member : view.membersOn(hostIn(view, name))) {
+                        if (member.inSync() || unresponsive.contains(member.uri()))
+                            sizes.put(
+                                    memberName(member.uri()),
+                                    groupBytes.getOrDefault(member.group(), 0L));
+                    }
+                    long used = sizes.values().stream().mapToLong(bytes -> bytes).sum();
+                    disks.put(name, new HostDisk(total, total - used, sizes));
+                });
+        return disks;
+    }
+
+    /** Gives hosts a disk with this space above the soft watermark. Other hosts report no disk. */
+    ModelCluster disks(long bytes, String... names) {
+        for (String name : names) diskBytes.put(name, bytes);
+        return this;
+    }
+
+    /** Sets the sizes of the groups in order. The last size applies to the remaining groups. */
+    ModelCluster sizes(long... bytes) {
+        int index = 0;
+        for (ShardGroupId group : image.groups().keySet())
+            groupBytes.put(group, bytes[Math.min(index++, bytes.length - 1)]);
+        return this;
+    }
+
+    private static String memberName(String uri) {
+        return uri.substring(uri.lastIndexOf('/') + 1);
     }
 
     HostImage host(String name) {
-        return view().hosts().stream()
+        return hostIn(view(), name);
+    }
+
+    private static HostImage hostIn(PlacementView view, String name) {
+        return view.hosts().stream()
                 .filter(host -> host.name().equals(name))
                 .findFirst()
                 .orElseThrow();
@@ -135,6 +179,7 @@ final class ModelCluster {
                         member(group.id(), fill.uri()),
                         group.epoch(),
                         group.version()));
+        assertThat(disks().values()).allMatch(disk -> disk.spareBytes() >= 0, "no disk is low");
     }
 
     List<PlacementAction> decide() {
@@ -207,7 +252,7 @@ final class ModelCluster {
         for (ShardGroupImage group : image.groups().values()) {
             for (MemberImage member : group.members()) {
                 if (member.bound()) continue;
-                String name = member.uri().substring(member.uri().lastIndexOf('/') + 1);
+                String name = memberName(member.uri());
                 assertThat(usedNames.add(name)).as("member name %s is new", name).isTrue();
                 apply(new Command.BindNode(group.id(), member.uri(), new NodeId(name)));
             }

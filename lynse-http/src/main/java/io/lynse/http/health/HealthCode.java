@@ -19,6 +19,8 @@ public enum HealthCode {
     COLLECTION_UNAVAILABLE,
     /** A shard group has fewer members than the replication factor. */
     REPLICA_MISSING,
+    /** A shard group needs a new member, and no node has the disk space for it. */
+    NO_SPACE_FOR_REPLICA,
     /** A restore from the object store is running. */
     RESTORE_RUNNING,
     /** The processes of the cluster run different versions. */

@@ -2,8 +2,10 @@ package io.lynse.metadata.wire;
 
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.wire.v1.DiskReport;
 import io.lynse.wire.v1.HostEntry;
 import io.lynse.wire.v1.MetadataTopology;
 
@@ -28,6 +30,19 @@ public final class HostWire {
                 .setZone(host.zone())
                 .setDraining(host.draining())
                 .build();
+    }
+
+    public static DiskReport disk(HostDisk disk) {
+        return DiskReport.newBuilder()
+                .setTotalBytes(disk.totalBytes())
+                .setSpareBytes(disk.spareBytes())
+                .putAllMemberBytes(disk.memberBytes())
+                .build();
+    }
+
+    public static HostDisk disk(DiskReport message) {
+        return new HostDisk(
+                message.getTotalBytes(), message.getSpareBytes(), message.getMemberBytesMap());
     }
 
     public static HostImage host(HostEntry message) {

@@ -18,9 +18,14 @@ record NodeResources(EngineResources engines, StreamServices streams, RateLimite
     static NodeResources create(
             ShardSettings settings, LogApiSettings logs, ConfiguredStore store) {
         var snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
+        var engines = new EngineResources(settings.engine());
         return new NodeResources(
-                new EngineResources(settings.engine()),
-                new StreamServices(ShardSettings.streamOptions(logs), store, settings.dataDir()),
+                engines,
+                new StreamServices(
+                        ShardSettings.streamOptions(logs),
+                        store,
+                        settings.engine(),
+                        engines.diskBudget()),
                 snapshotRate);
     }
 

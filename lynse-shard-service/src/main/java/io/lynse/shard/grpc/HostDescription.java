@@ -1,7 +1,10 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Set;
@@ -24,5 +27,6 @@ public record HostDescription(
         boolean stopping,
         List<String> members,
         long diskFreeBytes,
+        @Nullable HostDisk disk,
         long heapUsedBytes,
         double cpuLoad) {}

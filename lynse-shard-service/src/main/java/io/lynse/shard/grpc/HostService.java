@@ -78,8 +78,9 @@ final class HostService extends HostGrpc.HostImplBase {
             lastPoll = new ClusterPoll(request.getPollingClusterId(), System.nanoTime());
         }
         HostDescription self = description.get();
-        return HostReport.newBuilder()
-                .setName(self.name())
+        var report = HostReport.newBuilder();
+        if (self.disk() != null) report.setDisk(HostWire.disk(self.disk()));
+        return report.setName(self.name())
                 .setNodeId(self.nodeId().value())
                 .addAllSeeds(self.seeds())
                 .addAllRoles(HostWire.roles(self.roles()))

@@ -38,6 +38,7 @@ final class MemberResources implements AutoCloseable {
     final String version;
     final StreamServices streams;
     final UploadResources uploads;
+    final HostDiskMeter disk;
 
     private final EngineResources engines;
     private final AtomicBoolean warmUpPending = new AtomicBoolean(true);
@@ -50,8 +51,12 @@ final class MemberResources implements AutoCloseable {
             String version) {
         this.settings = settings;
         this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
-        this.engines = new EngineResources(settings.engine().apply(dataDir));
-        this.streams = new StreamServices(settings.streams(), settings.store(), dataDir);
+        EngineSettings engine = settings.engine().apply(dataDir);
+        this.engines = new EngineResources(engine);
+        this.disk = new HostDiskMeter(engine, engines.diskBudget());
+        this.streams =
+                new StreamServices(
+                        settings.streams(), settings.store(), engine, engines.diskBudget());
         this.uploads = new UploadResources(settings.store());
         this.clients = new MemberClients(credentials);
         this.memoryFactory = memoryFactory;

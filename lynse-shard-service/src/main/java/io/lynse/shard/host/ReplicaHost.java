@@ -109,6 +109,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                         settings, memberSettings, directory, owner, credentials, memoryFactory);
         try {
             host.deletions.load();
+            host.measureStoredMembers();
             host.listen();
             host.openStoredMembers();
             return host;
@@ -188,6 +189,15 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
             throw cannotListen(settings, failure);
         }
         log.atInfo().addKeyValue("port", server.port()).log("grpc listening");
+    }
+
+    /** Runs before the first report, in which a missing member would count as empty. */
+    private void measureStoredMembers() {
+        try {
+            resources.disk.refresh(directory.members().stream().map(directory::member).toList());
+        } catch (IOException failure) {
+            throw cannotUseDirectory(settings, failure);
+        }
     }
 
     private void openStoredMembers() {
@@ -337,6 +347,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                 stopping,
                 members.running().stream().map(OpenMember::name).toList(),
                 directory.path().toFile().getUsableSpace(),
+                resources.disk.measure(members.names().stream().map(directory::member).toList()),
                 load.heapUsedBytes(),
                 load.cpu());
     }

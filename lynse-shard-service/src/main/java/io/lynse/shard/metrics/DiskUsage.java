@@ -11,7 +11,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /** Measures the total size of the files in a directory tree. */
-final class DiskUsage {
+public final class DiskUsage {
 
     private DiskUsage() {}
 
@@ -19,7 +19,7 @@ final class DiskUsage {
      * Returns the size in bytes, or 0 if the directory does not exist. A file or subdirectory that
      * is unreadable, or is deleted during the walk, counts as 0.
      */
-    static long bytes(Path directory) {
+    public static long bytes(Path directory) {
         var visitor = new SizeVisitor();
         try {
             Files.walkFileTree(directory, visitor);

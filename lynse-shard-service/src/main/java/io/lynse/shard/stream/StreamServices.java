@@ -1,12 +1,16 @@
 package io.lynse.shard.stream;
 
 import io.lynse.engine.Engine;
+import io.lynse.engine.EngineSettings;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.execution.ShardQueryStats;
 import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.storage.disk.DiskBudget;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
 import io.lynse.streams.StreamFormat;
 import io.lynse.streams.StreamResources;
 import io.lynse.streams.StreamSettings;
@@ -15,8 +19,6 @@ import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
 
 import org.jspecify.annotations.Nullable;
-
-import java.nio.file.Path;
 
 /** The stream storage resources and the query executor that all replicas of a process share. */
 public final class StreamServices implements AutoCloseable {
@@ -37,20 +39,35 @@ public final class StreamServices implements AutoCloseable {
 
     /** Creates services that cannot read remote blocks. */
     public StreamServices(Options options) {
-        this(options, ConfiguredStore.NONE, Path.of(""));
+        this(options, null, SegmentCache.withoutStore());
     }
 
     /** Does no I/O, because the data directory may not be locked yet. */
-    public StreamServices(Options options, ConfiguredStore configured, Path dataDirectory) {
-        store = configured.store().orElse(null);
-        resources =
-                new StreamResources(
-                        StreamSettings.defaults(options.compression()),
-                        new SegmentCache(
-                                store,
-                                dataDirectory.resolve(CACHE_DIRECTORY),
-                                configured.cacheBytes()));
+    public StreamServices(
+            Options options, ConfiguredStore configured, EngineSettings engine, DiskBudget budget) {
+        this(options, configured.store().orElse(null), newCache(configured, engine, budget));
+    }
+
+    private StreamServices(Options options, @Nullable ObjectStore store, SegmentCache cache) {
+        this.store = store;
+        resources = new StreamResources(StreamSettings.defaults(options.compression()), cache);
         executor = new ShardQueryExecutor(ShardQuerySettings.defaults(options.cacheBytesMax()));
+    }
+
+    private static SegmentCache newCache(
+            ConfiguredStore configured, EngineSettings engine, DiskBudget budget) {
+        DiskSpace disk = DiskSpace.of(engine.directory());
+        var cache =
+                new SegmentCache(
+                        configured.store().orElse(null),
+                        engine.directory().resolve(CACHE_DIRECTORY),
+                        configured.cacheBytes(),
+                        () ->
+                                budget.cacheHeadroom(
+                                        disk,
+                                        Watermarks.orDefaults(engine.diskWatermarks(), disk)));
+        budget.setCache(cache);
+        return cache;
     }
 
     /** Returns the format with which an engine must be opened to store streams. */

@@ -26,6 +26,7 @@ public final class DiskGuard implements AutoCloseable {
 
     private final DiskSpace disk;
     private final Watermarks watermarks;
+    private final DiskBudget budget;
     private final Runnable onShortage;
     private final Runnable onSpaceAvailable;
     private final TaskGroup tasks;
@@ -44,12 +45,14 @@ public final class DiskGuard implements AutoCloseable {
     public DiskGuard(
             DiskSpace disk,
             Watermarks watermarks,
+            DiskBudget budget,
             Runnable onShortage,
             Runnable onSpaceAvailable,
             TaskGroup tasks) {
         this.tasks = tasks;
         this.disk = disk;
         this.watermarks = watermarks;
+        this.budget = budget;
         this.onShortage = onShortage;
         this.onSpaceAvailable = onSpaceAvailable;
     }
@@ -87,7 +90,12 @@ public final class DiskGuard implements AutoCloseable {
      * Operations that free space skip this check.
      */
     public @Nullable LynseError rejectionFor(long bytes) {
-        if (level != DiskLevel.FULL && watermarks.fits(free, WRITE_AMPLIFICATION * bytes)) {
+        long needed = WRITE_AMPLIFICATION * bytes;
+        // The next check takes the space from the cache. Most writes need not wait for the cache's
+        // lock.
+        if (level != DiskLevel.FULL
+                && (watermarks.fits(free, needed)
+                        || watermarks.fits(free, needed - budget.cacheBytes()))) {
             return null;
         }
         return new LynseError.Unavailable(
@@ -102,6 +110,7 @@ public final class DiskGuard implements AutoCloseable {
     /** Checks the free space now. Must not be called concurrently. */
     void checkFreeSpace() {
         try {
+            budget.reclaim(disk, watermarks);
             long now = disk.freeBytes();
             DiskLevel before = level;
             DiskLevel next = watermarks.next(before, now);

@@ -1,5 +1,7 @@
 package io.lynse.storage.disk;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The free space thresholds for a low and a full disk.
  *
@@ -31,6 +33,11 @@ public record Watermarks(long softFreeBytes, long hardFreeBytes) {
                 Math.min(totalBytes / 10, 10 * GIB), Math.min(totalBytes / 20, 2 * GIB));
     }
 
+    /** Returns the configured watermarks, or else the defaults for the disk. */
+    public static Watermarks orDefaults(@Nullable Watermarks configured, DiskSpace disk) {
+        return configured != null ? configured : of(disk.totalBytes());
+    }
+
     /**
      * Returns the level that follows {@code before}. To prevent flapping, the level improves only
      * when free space is 10% above the watermark.
@@ -54,6 +61,11 @@ public record Watermarks(long softFreeBytes, long hardFreeBytes) {
      */
     public boolean fits(long freeBytes, long moreBytes) {
         return freeBytes - moreBytes >= hardFreeBytes;
+    }
+
+    /** Returns the free space at which a disk returns to {@link DiskLevel#OK} from any level. */
+    public long recoveredFreeBytes() {
+        return recoveryThreshold(softFreeBytes);
     }
 
     private static DiskLevel level(long free, long soft, long hard) {

@@ -1,8 +1,10 @@
 package io.lynse.storage.resource;
 
+import io.lynse.storage.disk.DiskBudget;
+
 /**
- * The background threads and the scrub rate that all stores of a process share. A store owns only
- * its log thread and its apply thread. Close the stores first.
+ * The background threads, the scrub rate and the disk budget that all stores of a process share. A
+ * store owns only its log thread and its apply thread. Close the stores first.
  */
 public final class StorageResources implements AutoCloseable {
 
@@ -16,6 +18,7 @@ public final class StorageResources implements AutoCloseable {
     private final TaskPool diskChecks = TaskPool.elastic("lynse-disk");
     private final TaskPool scrubs = TaskPool.lowPriority("lynse-scrub");
     private final TaskPool checksums = TaskPool.lowPriority("lynse-sums");
+    private final DiskBudget diskBudget = new DiskBudget();
     private final RateLimiter scrubRate;
     private final boolean scrubsContinuously;
 
@@ -45,6 +48,10 @@ public final class StorageResources implements AutoCloseable {
 
     public TaskGroup newChecksumTasks() {
         return checksums.newGroup();
+    }
+
+    public DiskBudget diskBudget() {
+        return diskBudget;
     }
 
     public RateLimiter scrubRate() {

@@ -18,6 +18,9 @@ import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.storage.disk.DiskBudget;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.log.LogSettings;
@@ -47,24 +50,30 @@ public final class SnapshotReceiver implements AutoCloseable {
 
     private final Path directory;
     private final DatasetFormat format;
-    private final LongSupplier availableBytes;
+    private final DiskBudget budget;
+    private final DiskSpace disk;
+    private final Watermarks watermarks;
     private final Runnable onClose;
     private volatile @Nullable IncomingFiles files;
     private @Nullable SnapshotContents verified;
     private boolean finished;
 
     /**
-     * @param availableBytes supplies the number of bytes that may be written
+     * @param budget holds this receiver's reservation until it is closed
      * @param onClose called when this receiver is closed
      */
     public SnapshotReceiver(
             DataDirectory directory,
             DatasetFormat format,
-            LongSupplier availableBytes,
+            DiskBudget budget,
+            DiskSpace disk,
+            Watermarks watermarks,
             Runnable onClose) {
         this.directory = directory.path();
         this.format = format;
-        this.availableBytes = availableBytes;
+        this.budget = budget;
+        this.disk = disk;
+        this.watermarks = watermarks;
         this.onClose = onClose;
     }
 
@@ -94,15 +103,16 @@ public final class SnapshotReceiver implements AutoCloseable {
         if (previous != null) previous.close();
         staged.begin(manifest);
         files = staged;
-        long needed = staged.bytesTotal() - staged.bytesDone();
-        if (needed > availableBytes.getAsLong()) {
+        LongSupplier remaining = () -> staged.bytesTotal() - staged.bytesDone();
+        long missing = budget.reserve(directory, remaining, disk, watermarks);
+        if (missing > 0) {
             throw new LynseException(
                     new LynseError.Unavailable(
-                            "not enough disk space on this node to receive a snapshot: "
-                                    + needed
-                                    + " more bytes are needed, but "
-                                    + availableBytes.getAsLong()
-                                    + " are available",
+                            "not enough disk space on this node to receive a snapshot: it needs "
+                                    + remaining.getAsLong()
+                                    + " more bytes; free at least "
+                                    + missing
+                                    + " bytes",
                             RETRY_AFTER));
         }
     }
@@ -259,6 +269,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     public void close() {
         if (finished) return;
         finished = true;
+        budget.release(directory);
         IncomingFiles staged = files;
         if (staged != null) staged.close();
         onClose.run();

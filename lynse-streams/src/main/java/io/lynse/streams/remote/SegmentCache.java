@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.source.ScanWait;
+import io.lynse.storage.disk.DiskBudget;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.LocalSegmentInput;
 import io.lynse.streams.segment.SegmentIndex;
@@ -22,12 +23,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -37,11 +40,14 @@ import java.util.function.Supplier;
  * deleted, so the files never exceed the limit. A reader pins a segment for one chunk, and the
  * least recently used segments without a pin are evicted.
  *
+ * <p>The cache also yields to the {@link DiskBudget}: it does not grow into the soft watermark, and
+ * it shrinks when other files need the space.
+ *
  * <p>A reader never waits for space. If the segment does not fit, it reads only its chunk from the
  * store. It does the same if its query has already downloaded the segment once, so concurrent scans
  * that evict each other's segments transfer each byte at most twice.
  */
-public final class SegmentCache implements AutoCloseable {
+public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SegmentCache.class);
     private static final String SUFFIX = ".cached";
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -68,6 +74,7 @@ public final class SegmentCache implements AutoCloseable {
     private final SegmentDownloads downloads;
     private final Path directory;
     private final long bytesMax;
+    private final LongSupplier diskHeadroom;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("lynse-download-", 0).factory());
@@ -77,21 +84,30 @@ public final class SegmentCache implements AutoCloseable {
     private boolean cleaned;
     private long lastFileNumber;
     private long usedBytes;
+    private long downloadingBytes;
     private long hits;
     private long misses;
     private long bypasses;
     private long evictions;
 
+    /** Creates a cache that only its own size limits. */
+    public SegmentCache(@Nullable ObjectStore store, Path directory, long bytesMax) {
+        this(store, directory, bytesMax, () -> Long.MAX_VALUE);
+    }
+
     /**
      * Does no I/O.
      *
      * @param store null if none is configured; every read then fails
+     * @param diskHeadroom supplies {@link DiskBudget#cacheHeadroom}
      */
-    public SegmentCache(@Nullable ObjectStore store, Path directory, long bytesMax) {
+    public SegmentCache(
+            @Nullable ObjectStore store, Path directory, long bytesMax, LongSupplier diskHeadroom) {
         if (bytesMax < 0)
             throw new IllegalArgumentException("the cache size must not be negative: " + bytesMax);
         downloads = new SegmentDownloads(store);
         this.directory = directory;
+        this.diskHeadroom = diskHeadroom;
         this.bytesMax = store == null ? 0 : bytesMax;
         cleaned = store == null;
     }
@@ -155,6 +171,7 @@ public final class SegmentCache implements AutoCloseable {
             file = new CachedFile(object, directory.resolve(++lastFileNumber + SUFFIX));
             files.put(object, file);
             usedBytes += object.description().bytes();
+            downloadingBytes += object.description().bytes();
         }
         file.pins++;
         return file;
@@ -163,18 +180,42 @@ public final class SegmentCache implements AutoCloseable {
     /** Evicts nothing unless that frees enough space. */
     private boolean makeRoom(long bytes) {
         if (bytes > bytesMax) return false;
-        var victims = new ArrayList<CachedFile>();
-        long free = bytesMax - usedBytes;
-        for (CachedFile file : files.values()) {
-            if (free >= bytes) break;
-            if (file.pins > 0) continue;
-            victims.add(file);
-            free += file.object.description().bytes();
-        }
-        if (free < bytes) return false;
+        long excess =
+                bytes - Math.min(bytesMax - usedBytes, diskHeadroom.getAsLong() - downloadingBytes);
+        List<CachedFile> victims = leastRecentlyUsed(excess);
+        if (victims.stream().mapToLong(file -> file.object.description().bytes()).sum() < excess)
+            return false;
+        long usedBefore = usedBytes;
+        evict(victims);
+        return usedBefore - usedBytes >= excess; // a deletion can fail
+    }
+
+    @Override
+    public synchronized long bytes() {
+        return usedBytes - downloadingBytes;
+    }
+
+    @Override
+    public synchronized void evict(long bytes) {
+        evict(leastRecentlyUsed(bytes));
+    }
+
+    private void evict(List<CachedFile> victims) {
         victims.forEach(this::remove);
         evictions += victims.size();
-        return bytesMax - usedBytes >= bytes; // a deletion can fail
+    }
+
+    /** Returns unpinned files of at least this total size, or else all of them. */
+    private List<CachedFile> leastRecentlyUsed(long bytes) {
+        var found = new ArrayList<CachedFile>();
+        long missing = bytes;
+        for (CachedFile file : files.values()) {
+            if (missing <= 0) break;
+            if (file.pins > 0) continue;
+            found.add(file);
+            missing -= file.object.description().bytes();
+        }
+        return found;
     }
 
     /** Returns false if the file could not be written. Only a result of true keeps the pin. */
@@ -283,8 +324,11 @@ public final class SegmentCache implements AutoCloseable {
                         .addKeyValue("reason", failure.toString())
                         .log("failed to write to the segment cache; reading from the store");
             } finally {
-                if (!cached) remove(this);
-                release();
+                synchronized (SegmentCache.this) {
+                    downloadingBytes -= object.description().bytes();
+                    if (!cached) remove(this);
+                    release();
+                }
             }
             return cached;
         }
