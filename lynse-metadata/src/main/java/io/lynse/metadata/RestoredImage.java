@@ -76,8 +76,7 @@ public final class RestoredImage {
                 Map.of(),
                 topology,
                 source.formatLevel(),
-                // The new cluster may have fewer coordinators.
-                source.logSettings() == null ? null : source.logSettings().withCoordinatorCount(0));
+                source.logSettings() == null ? null : source.logSettings().restored());
     }
 
     /** Skips ids that clients may have received for rows that the restore does not contain. */

@@ -9,17 +9,50 @@ import java.util.List;
  *
  * @param retention how long a block is kept after its newest event arrived
  * @param partitionCount the number of partitions to which hosts are hashed
- * @param overridden the retentions that the nodes' files had when a command replaced them
+ * @param origin what chose the retention
+ * @param overridden the retentions that the nodes' files had when a command or a restore replaced
+ *     them
  * @param coordinatorCount how many coordinators of a {@code cluster.json} must agree on a change; 0
  *     in other layouts, whose nodes are known by name
- * @param acceptedClockMillis the Unix time that an operator last accepted as correct, or 0
+ * @param acceptedClockMillis a Unix time that an operator has accepted as correct, or that the
+ *     retention clock of the only coordinator has reached; 0 if there is none
  */
 public record LogSettings(
         Duration retention,
         int partitionCount,
+        Origin origin,
         List<Duration> overridden,
         int coordinatorCount,
         long acceptedClockMillis) {
+
+    /** What chose the retention. */
+    public enum Origin {
+        /** The nodes' files. */
+        FILES(0),
+        /** A command, or a restore whose nodes have reported their files. */
+        OPERATOR(1),
+        /** A restore whose nodes have not reported their files yet. */
+        RESTORE(2);
+
+        private final int code;
+
+        Origin(int code) {
+            this.code = code;
+        }
+
+        /** Returns the number that is stored. */
+        public int code() {
+            return code;
+        }
+
+        /** Throws IllegalArgumentException if the code is unknown. */
+        public static Origin of(int code) {
+            for (Origin origin : values()) {
+                if (origin.code == code) return origin;
+            }
+            throw new IllegalArgumentException("unknown origin of the retention: " + code);
+        }
+    }
 
     public static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
     public static final int DEFAULT_PARTITION_COUNT = 256;
@@ -35,19 +68,44 @@ public record LogSettings(
     }
 
     public static LogSettings of(Duration retention, int partitionCount) {
-        return new LogSettings(retention, partitionCount, List.of(), 0, 0);
+        return new LogSettings(retention, partitionCount, Origin.FILES, List.of(), 0, 0);
     }
 
-    public LogSettings withRetention(Duration next, List<Duration> nextOverridden) {
+    /** Returns the settings with a retention that the nodes' files have chosen. */
+    public LogSettings withRetentionOfFiles(Duration next) {
         return new LogSettings(
-                next, partitionCount, nextOverridden, coordinatorCount, acceptedClockMillis);
+                next,
+                partitionCount,
+                Origin.FILES,
+                List.of(),
+                coordinatorCount,
+                acceptedClockMillis);
+    }
+
+    /** Returns the settings with a retention that the given values of the files cannot replace. */
+    public LogSettings withOverride(Duration next, List<Duration> nextOverridden) {
+        return new LogSettings(
+                next,
+                partitionCount,
+                Origin.OPERATOR,
+                nextOverridden,
+                coordinatorCount,
+                acceptedClockMillis);
+    }
+
+    /** Returns the settings of a restored deployment, which may have fewer coordinators. */
+    public LogSettings restored() {
+        return new LogSettings(
+                retention, partitionCount, Origin.RESTORE, overridden, 0, acceptedClockMillis);
     }
 
     public LogSettings withCoordinatorCount(int next) {
-        return new LogSettings(retention, partitionCount, overridden, next, acceptedClockMillis);
+        return new LogSettings(
+                retention, partitionCount, origin, overridden, next, acceptedClockMillis);
     }
 
     public LogSettings withAcceptedClock(long nextMillis) {
-        return new LogSettings(retention, partitionCount, overridden, coordinatorCount, nextMillis);
+        return new LogSettings(
+                retention, partitionCount, origin, overridden, coordinatorCount, nextMillis);
     }
 }

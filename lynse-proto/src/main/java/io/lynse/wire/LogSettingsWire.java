@@ -13,6 +13,7 @@ public final class LogSettingsWire {
         return RecordedLogSettings.newBuilder()
                 .setRetentionMillis(settings.retention().toMillis())
                 .setPartitionCount(settings.partitionCount())
+                .setOrigin(settings.origin().code())
                 .addAllOverriddenMillis(
                         settings.overridden().stream().map(Duration::toMillis).toList())
                 .setCoordinatorCount(settings.coordinatorCount())
@@ -25,6 +26,7 @@ public final class LogSettingsWire {
         return new LogSettings(
                 Duration.ofMillis(message.getRetentionMillis()),
                 message.getPartitionCount(),
+                LogSettings.Origin.of(message.getOrigin()),
                 message.getOverriddenMillisList().stream().map(Duration::ofMillis).toList(),
                 message.getCoordinatorCount(),
                 message.getAcceptedClockMillis());

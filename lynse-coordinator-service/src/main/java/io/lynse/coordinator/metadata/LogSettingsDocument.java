@@ -17,6 +17,7 @@ final class LogSettingsDocument {
         var out = new TreeMap<String, Object>();
         out.put("retention_millis", settings.retention().toMillis());
         out.put("partition_count", settings.partitionCount());
+        out.put("origin", settings.origin().code());
         out.put(
                 "overridden_millis",
                 settings.overridden().stream().map(Duration::toMillis).toList());
@@ -30,6 +31,7 @@ final class LogSettingsDocument {
         return new LogSettings(
                 Duration.ofMillis(entry.get("retention_millis").integer(0L)),
                 entry.get("partition_count").integer(0),
+                LogSettings.Origin.of(entry.get("origin").integer(0)),
                 entry.get("overridden_millis").elements().stream()
                         .map(each -> Duration.ofMillis(each.integer(0L)))
                         .toList(),

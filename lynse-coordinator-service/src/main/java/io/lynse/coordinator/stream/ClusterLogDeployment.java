@@ -1,6 +1,7 @@
 package io.lynse.coordinator.stream;
 
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
@@ -16,6 +17,7 @@ import io.lynse.http.shards.RestoreSummary;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
+import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -38,10 +40,17 @@ public final class ClusterLogDeployment implements LogDeployment {
     /** A coordinator of a {@code cluster.json} that has been gone for this long is not awaited. */
     private static final Duration SETTLE_TIME = Duration.ofHours(1);
 
+    /** How long a lone coordinator waits for another one before it records the first settings. */
+    private static final Duration RESTART_TIME = Duration.ofMinutes(10);
+
     /** The first level whose processes keep the settings and report their own. */
     private static final int LEVEL = FormatLevel.CLUSTER_SETTINGS;
 
-    private record SeenNodes(List<String> names, Deadline settled) {}
+    private record SeenNodes(List<String> names, Deadline confirmed, Deadline settled) {
+        SeenNodes(List<String> names) {
+            this(names, Deadline.after(RESTART_TIME), Deadline.after(SETTLE_TIME));
+        }
+    }
 
     private final MetadataAuthority authority;
     private final Leadership leadership;
@@ -50,7 +59,7 @@ public final class ClusterLogDeployment implements LogDeployment {
     private final ClusterLogBackend backend;
     private final RestoreService restores;
     private final boolean startedRestoring;
-    private volatile SeenNodes seen = new SeenNodes(List.of(), Deadline.after(SETTLE_TIME));
+    private volatile SeenNodes seen = new SeenNodes(List.of());
     private volatile Deadline nextRecord = Deadline.after(Duration.ZERO);
 
     public ClusterLogDeployment(
@@ -101,11 +110,32 @@ public final class ClusterLogDeployment implements LogDeployment {
                         .distinct()
                         .sorted()
                         .toList();
-        if (!names.equals(seen.names())) seen = new SeenNodes(names, Deadline.after(SETTLE_TIME));
-        return new SettingsSurvey(
-                names,
-                List.copyOf(reports.values()),
-                seen.settled().passed() ? NodeRegistry.SETTLED : NodeRegistry.RUNNING_ONLY);
+        if (!names.equals(seen.names())) seen = new SeenNodes(names);
+        return new SettingsSurvey(names, List.copyOf(reports.values()), registry(image));
+    }
+
+    private NodeRegistry registry(ClusterImage image) {
+        SeenNodes nodes = seen;
+        if (nodes.settled().passed()) return NodeRegistry.SETTLED;
+        boolean mayHaveInheritedEvents =
+                image.logSettings() == null
+                        && !leadership.heldLease().equals(Optional.of(LeaseEpoch.NONE.next()))
+                        && !isKnownEmpty();
+        return mayHaveInheritedEvents && nodes.names().size() < 2 && !nodes.confirmed().passed()
+                ? NodeRegistry.UNCONFIRMED
+                : NodeRegistry.RUNNING_ONLY;
+    }
+
+    @Override
+    public boolean isKnownEmpty() {
+        return authority.image().groups().values().stream()
+                        .flatMap(group -> group.members().stream())
+                        .allMatch(
+                                member ->
+                                        health.node(member.uri())
+                                                .filter(NodeStatus::isHealthy)
+                                                .isPresent())
+                && !hasStreams();
     }
 
     @Override

@@ -22,6 +22,9 @@ public interface LogDeployment {
     /** Returns whether an event was ever stored. */
     boolean hasStreams();
 
+    /** Returns whether every shard has reported that no event was ever stored. */
+    boolean isKnownEmpty();
+
     /** Returns whether this process records what the nodes' files agree on. */
     boolean recordsAgreement(SettingsSurvey survey);
 

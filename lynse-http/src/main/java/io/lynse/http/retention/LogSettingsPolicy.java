@@ -3,6 +3,7 @@ package io.lynse.http.retention;
 import static java.util.Objects.requireNonNullElse;
 
 import io.lynse.model.LogSettings;
+import io.lynse.model.LogSettings.Origin;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  * Decides the {@link LogSettings} from the recorded ones and the nodes' files. In every method,
  * {@code recorded} is null if nothing is recorded yet.
  *
- * <p>The retention changes if every node reports the same value. A file that does not set it
- * chooses nothing, so an empty node that restores a backup keeps the backup's retention. The
- * partition count never changes.
+ * <p>The retention changes if every node reports the same value. A file that does not set it never
+ * shortens it, and neither do the files with which nodes restore a backup. The partition count
+ * never changes.
  */
 public final class LogSettingsPolicy {
     private LogSettingsPolicy() {}
@@ -33,11 +33,6 @@ public final class LogSettingsPolicy {
      */
     public static LogSettings current(@Nullable LogSettings recorded, SettingsSurvey survey) {
         if (recorded != null) return recorded;
-        Duration longest =
-                survey.reports().stream()
-                        .map(LogSettingsPolicy::retentionOf)
-                        .max(Comparator.naturalOrder())
-                        .orElseThrow();
         Map<Integer, Long> votes =
                 survey.reports().stream()
                         .collect(
@@ -50,7 +45,7 @@ public final class LogSettingsPolicy {
                                 Map.Entry.<Integer, Long>comparingByValue()
                                         .thenComparing(Map.Entry.comparingByKey()))
                         .getKey();
-        return LogSettings.of(longest, partitionCount);
+        return LogSettings.of(longestRetention(survey), partitionCount);
     }
 
     /** Returns the settings that the leader must record, or empty if the record stays as it is. */
@@ -59,23 +54,36 @@ public final class LogSettingsPolicy {
         if (recorded == null && !survey.isComplete(null)) return Optional.empty();
 
         LogSettings next = current(recorded, survey);
-        Duration agreed = agreedRetention(recorded, survey);
-        if (agreed != null && !next.overridden().contains(agreed))
-            next = next.withRetention(agreed, List.of());
+        if (survey.isComplete(recorded)) {
+            if (next.origin() == Origin.RESTORE) next = overrideShorterFiles(next, survey);
+            next = agreedRetention(next, survey).map(next::withRetentionOfFiles).orElse(next);
+        }
         next = next.withCoordinatorCount(coordinatorCount(recorded, next.retention(), survey));
         return next.equals(recorded) ? Optional.empty() : Optional.of(next);
     }
 
     /**
+     * Returns the settings of a cluster that has no events yet. The first node to start has
+     * recorded its own retention, which must not overrule the longer one of a node that follows.
+     */
+    static LogSettings beforeFirstEvent(LogSettings recorded, SettingsSurvey survey) {
+        Duration longest = longestRetention(survey);
+        return recorded.origin() == Origin.FILES && longest.compareTo(recorded.retention()) > 0
+                ? recorded.withRetentionOfFiles(longest)
+                : recorded;
+    }
+
+    /**
      * Returns the retention by which the leader expires blocks. It is empty if nothing is recorded
      * and a node has not reported, because that node's file may have a longer one. A shorter
-     * retention applies only once it is recorded, and a longer one at once.
+     * retention applies only once it is recorded. A longer one applies as soon as the nodes that
+     * respond agree on it, because a node that is down must not cause a deletion.
      */
     public static Optional<Duration> retentionForExpiry(
             @Nullable LogSettings recorded, SettingsSurvey survey) {
-        Optional<Duration> next = change(recorded, survey).map(LogSettings::retention);
-        if (recorded == null) return next;
-        return next.filter(longer -> longer.compareTo(recorded.retention()) > 0)
+        if (recorded == null) return change(null, survey).map(LogSettings::retention);
+        return agreedRetention(recorded, survey)
+                .filter(agreed -> agreed.compareTo(recorded.retention()) > 0)
                 .or(() -> Optional.of(recorded.retention()));
     }
 
@@ -94,30 +102,53 @@ public final class LogSettingsPolicy {
             overridden.add(before.retention());
         }
         overridden.removeIf(retention::equals);
-        return before.withRetention(retention, overridden)
+        return before.withOverride(retention, overridden)
                 .withCoordinatorCount(coordinatorCount(recorded, retention, survey));
     }
 
-    private static @Nullable Duration agreedRetention(
-            @Nullable LogSettings recorded, SettingsSurvey survey) {
+    private static LogSettings overrideShorterFiles(LogSettings restored, SettingsSurvey survey) {
+        var overridden = new ArrayList<>(restored.overridden());
+        survey.reports().stream()
+                .map(SettingsReport::retention)
+                .filter(Objects::nonNull)
+                .filter(own -> own.compareTo(restored.retention()) < 0)
+                .forEach(overridden::add);
+        return restored.withOverride(restored.retention(), overridden);
+    }
+
+    /** Returns the retention that the files of all responding nodes choose, if there is one. */
+    private static Optional<Duration> agreedRetention(LogSettings settings, SettingsSurvey survey) {
         Duration first = survey.reports().getFirst().retention();
-        boolean agreed =
-                survey.isComplete(recorded)
-                        && survey.reports().stream()
-                                .allMatch(report -> Objects.equals(report.retention(), first));
-        return agreed ? first : null;
+        if (!survey.reports().stream().allMatch(each -> Objects.equals(each.retention(), first)))
+            return Optional.empty();
+        if (first != null)
+            return Optional.of(first).filter(agreed -> !settings.overridden().contains(agreed));
+        // An operator who removes a short retention from every file expects the default.
+        return Optional.of(LogSettings.DEFAULT_RETENTION)
+                .filter(
+                        byDefault ->
+                                settings.origin() == Origin.FILES
+                                        && byDefault.compareTo(settings.retention()) > 0);
+    }
+
+    private static Duration longestRetention(SettingsSurvey survey) {
+        return survey.reports().stream()
+                .map(LogSettingsPolicy::retentionOf)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /**
      * Coordinators are counted and not named, because a rolling update can replace their names.
-     * Such an update starts an additional coordinator with the new value, which must not count.
+     * Such an update starts an additional coordinator with the new value, which must not count. A
+     * second coordinator always counts, or its file would apply when the first one restarts.
      */
     private static int coordinatorCount(
             @Nullable LogSettings recorded, Duration retention, SettingsSurvey survey) {
         return switch (survey.registry()) {
             case PERMANENT -> 0;
-            case SETTLED -> survey.nodes().size();
-            case RUNNING_ONLY -> {
+            case SETTLED -> survey.nodeCount(recorded);
+            case RUNNING_ONLY, UNCONFIRMED -> {
                 if (recorded == null) yield survey.nodes().size();
                 long unchanged =
                         survey.reports().stream()
@@ -130,7 +161,8 @@ public final class LogSettingsPolicy {
                                 .map(SettingsReport::node)
                                 .distinct()
                                 .count();
-                yield Math.max(recorded.coordinatorCount(), (int) unchanged);
+                int counted = Math.max((int) unchanged, Math.min(2, survey.nodes().size()));
+                yield Math.max(recorded.coordinatorCount(), counted);
             }
         };
     }

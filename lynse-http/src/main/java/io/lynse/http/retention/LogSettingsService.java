@@ -191,12 +191,21 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
             boolean hasStreams = deployment.hasStreams();
             SettingsSurvey survey = latest.survey();
             advanceClock(survey, hasStreams);
-            if (deployment.recordsAgreement(survey))
-                LogSettingsPolicy.change(deployment.recorded(), survey).ifPresent(this::record);
+            if (deployment.recordsAgreement(survey)) recordChanges(survey);
             if (hasStreams) updatedWithStreams = true;
         } finally {
             lock.unlock();
         }
+    }
+
+    private void recordChanges(SettingsSurvey survey) {
+        LogSettings recorded = deployment.recorded();
+        LogSettings next = LogSettingsPolicy.change(recorded, survey).orElse(recorded);
+        if (next == null) return;
+        if (deployment.isKnownEmpty()) next = LogSettingsPolicy.beforeFirstEvent(next, survey);
+        RetentionClock known = clock;
+        if (known != null) next = known.recordIn(next, survey);
+        if (!next.equals(recorded)) record(next);
     }
 
     private void advanceClock(SettingsSurvey survey, boolean hasStreams) {

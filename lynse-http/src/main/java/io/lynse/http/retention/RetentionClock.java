@@ -27,6 +27,9 @@ public record RetentionClock(long millis, long acceptedMillis) {
     /** A deployment of one node makes up a day in about 2 hours. */
     static final int RATE_OF_ONE_CLOCK = 12;
 
+    /** The only coordinator of a cluster records its clock this often. */
+    private static final Duration RECORD_INTERVAL = Duration.ofHours(1);
+
     /**
      * Returns the clock of a node that has none. It is empty if no other node's clock can confirm
      * the time yet.
@@ -42,6 +45,8 @@ public record RetentionClock(long millis, long acceptedMillis) {
             return Optional.of(new RetentionClock(others.getAsLong(), accepted));
         if (restoredMillis != null)
             return Optional.of(new RetentionClock(restoredMillis, accepted));
+        if (accepted != 0 && isOnlyCoordinator(recorded, survey))
+            return Optional.of(new RetentionClock(accepted, accepted));
         return isUnconfirmed(recorded, survey)
                 ? Optional.empty()
                 : Optional.of(new RetentionClock(survey.agreedMillis(), accepted));
@@ -69,6 +74,18 @@ public record RetentionClock(long millis, long acceptedMillis) {
                 Math.max(slowest, Math.min(reachable, survey.agreedMillis())), acceptedMillis);
     }
 
+    /**
+     * Returns the settings with this time, if the record is due. The only coordinator of a cluster
+     * has no other clock to compare with, and its replacement starts without its files.
+     */
+    LogSettings recordIn(LogSettings settings, SettingsSurvey survey) {
+        boolean due =
+                isOnlyCoordinator(settings, survey)
+                        && acceptedMillis == settings.acceptedClockMillis()
+                        && millis - acceptedMillis > RECORD_INTERVAL.toMillis();
+        return due ? settings.withAcceptedClock(millis) : settings;
+    }
+
     /** Returns the arrival time before which blocks expire, in Unix time. */
     public long cutoffMillis(SettingsSurvey survey, Duration retention) {
         return Math.max(0, Math.min(millis, survey.agreedMillis()) - retention.toMillis());
@@ -87,6 +104,12 @@ public record RetentionClock(long millis, long acceptedMillis) {
         long floor = survey.retentionClockMillis().orElse(0) + surveyAgeMillis;
         long expected = Math.max(floor, survey.upperMedianMillis() + surveyAgeMillis);
         return Math.abs(ownMillis - expected) > skewMillis ? expected : Math.max(ownMillis, floor);
+    }
+
+    private static boolean isOnlyCoordinator(
+            @Nullable LogSettings recorded, SettingsSurvey survey) {
+        return survey.registry() != SettingsSurvey.NodeRegistry.PERMANENT
+                && survey.nodeCount(recorded) == 1;
     }
 
     private static boolean isUnconfirmed(@Nullable LogSettings recorded, SettingsSurvey survey) {

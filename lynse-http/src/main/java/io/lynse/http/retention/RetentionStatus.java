@@ -81,8 +81,7 @@ public record RetentionStatus(
                         ? ". These nodes have not reported: "
                                 + String.join(", ", survey.silentNodes())
                         : stopped > 0
-                                ? ". Stopped coordinators count for an hour, and there are "
-                                        + stopped
+                                ? ". Coordinators that have stopped and not agreed: " + stopped
                                 : "";
         return problem(
                 RetentionCode.RETENTION_MISMATCH,
@@ -91,7 +90,7 @@ public record RetentionStatus(
                 "The retention is %s%s, but %s%s"
                         .formatted(
                                 applied,
-                                overridden ? " since lynse retention set" : "",
+                                overridden ? " since a restore or lynse retention set" : "",
                                 values,
                                 waiting),
                 "Set retention to %s there, and restart. To change the retention instead, %srun lynse retention set"
@@ -127,12 +126,13 @@ public record RetentionStatus(
                         .formatted(applied));
     }
 
-    /** A default disagrees only if another node's file sets the key. */
+    /** After a command or a restore, it is no mistake that no file sets the key. */
     private <T> List<SettingsReport> differing(
             Function<SettingsReport, @Nullable T> configured,
             Function<SettingsReport, T> withDefault,
             T applied) {
-        if (survey.reports().stream().allMatch(report -> configured.apply(report) == null))
+        if (settings().origin() != LogSettings.Origin.FILES
+                && survey.reports().stream().allMatch(report -> configured.apply(report) == null))
             return List.of();
         return survey.reports().stream()
                 .filter(report -> !withDefault.apply(report).equals(applied))
@@ -141,6 +141,14 @@ public record RetentionStatus(
 
     private Optional<HealthProblem> unrecorded() {
         if (!hasStreams || recorded != null || survey.isComplete(null)) return Optional.empty();
+        if (survey.silentNodes().isEmpty())
+            return problem(
+                    RetentionCode.RETENTION_NOT_RECORDED,
+                    Level.INFO,
+                    "retention",
+                    "The cluster has not recorded a retention, and expiry is paused for 10 minutes,"
+                            + " because another coordinator may have a longer one",
+                    "Start the other coordinators, wait, or run lynse retention set");
         String silent = String.join(", ", survey.silentNodes());
         return problem(
                 RetentionCode.RETENTION_NOT_RECORDED,

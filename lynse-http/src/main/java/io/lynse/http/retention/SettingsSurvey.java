@@ -26,7 +26,12 @@ public record SettingsSurvey(
         /** Coordinators of a {@code cluster.json}. A coordinator that stops leaves the list. */
         RUNNING_ONLY,
         /** The same, but the list has not changed for so long that no other one is expected. */
-        SETTLED
+        SETTLED,
+        /**
+         * One coordinator that has recently inherited events without recorded settings, as in an
+         * upgrade from release 0.2.0. Another coordinator may be restarting.
+         */
+        UNCONFIRMED
     }
 
     public SettingsSurvey {
@@ -53,12 +58,32 @@ public record SettingsSurvey(
 
     /** Returns the number of nodes, including coordinators that have stopped. */
     public int nodeCount(@Nullable LogSettings recorded) {
-        return recorded != null && registry == NodeRegistry.RUNNING_ONLY
-                ? Math.max(nodes.size(), recorded.coordinatorCount())
-                : nodes.size();
+        if (recorded == null) return nodes.size();
+        int expected =
+                switch (registry) {
+                    case PERMANENT -> 0;
+                    case RUNNING_ONLY, UNCONFIRMED -> recorded.coordinatorCount();
+                    // However long the others are down, one file must not shorten the retention.
+                    case SETTLED ->
+                            hasShorterRetention(recorded)
+                                    ? Math.min(2, recorded.coordinatorCount())
+                                    : 0;
+                };
+        return Math.max(nodes.size(), expected);
+    }
+
+    private boolean hasShorterRetention(LogSettings recorded) {
+        return reports.stream()
+                .map(SettingsReport::retention)
+                .anyMatch(
+                        own ->
+                                own != null
+                                        && own.compareTo(recorded.retention()) < 0
+                                        && !recorded.overridden().contains(own));
     }
 
     public boolean isComplete(@Nullable LogSettings recorded) {
+        if (recorded == null && registry == NodeRegistry.UNCONFIRMED) return false;
         return silentNodes().isEmpty() && nodeCount(recorded) == nodes.size();
     }
 

@@ -3,6 +3,7 @@ package io.lynse.http.retention;
 import static io.lynse.http.retention.SettingsSurvey.NodeRegistry.PERMANENT;
 import static io.lynse.http.retention.SettingsSurvey.NodeRegistry.RUNNING_ONLY;
 import static io.lynse.http.retention.SettingsSurvey.NodeRegistry.SETTLED;
+import static io.lynse.http.retention.SettingsSurvey.NodeRegistry.UNCONFIRMED;
 import static io.lynse.http.retention.Surveys.files;
 import static io.lynse.http.text.Quantities.duration;
 
@@ -80,11 +81,65 @@ class LogSettingsPolicyTest {
     }
 
     @Test
-    void aStoppedCoordinatorHasNotAgreedUntilTheListHasSettled() {
-        LogSettings two = after(MONTH, files("30d 30d", RUNNING_ONLY));
+    void aLongerRetentionProtectsEventsWhileANodeIsDown() {
+        assertThat(after(MONTH, files("90d 90d down"))).isEqualTo(MONTH);
+        assertThat(LogSettingsPolicy.retentionForExpiry(MONTH, files("90d 90d down")))
+                .contains(duration("90d"));
+    }
 
-        assertThat(LogSettingsPolicy.change(two, files("1d", RUNNING_ONLY))).isEmpty();
-        assertThat(after(two, files("1d", SETTLED)).retention()).isEqualTo(duration("1d"));
+    @Test
+    void removingAShortRetentionFromAllFilesRestoresTheDefault() {
+        LogSettings hour = LogSettings.of(duration("1h"), 256);
+        LogSettings commanded = LogSettingsPolicy.commanded(MONTH, files("30d"), duration("1h"));
+
+        assertThat(after(hour, files("unset unset")).retention()).isEqualTo(duration("7d"));
+        assertThat(after(hour, files("unset 1h"))).isEqualTo(hour);
+        assertThat(after(commanded, files("unset")).retention()).isEqualTo(duration("1h"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "30d, 7d 7d, 30d",
+        "30d, unset unset, 30d",
+        "1h, unset, 1h",
+        "30d, 90d 90d, 90d",
+        "30d, 7d down, 30d"
+    })
+    void theFilesOfARestoreNeverShortenTheRetention(String backup, String files, String expected) {
+        LogSettings first = after(LogSettings.of(duration(backup), 256).restored(), files(files));
+
+        assertThat(first.retention()).isEqualTo(duration(expected));
+        assertThat(LogSettingsPolicy.change(first, files(files))).isEmpty();
+        assertThat(after(after(first, files("7d 7d")), files("1d 1d")).retention())
+                .isEqualTo(duration("1d"));
+    }
+
+    @Test
+    void beforeTheFirstEventTheLongestRetentionWins() {
+        LogSettings first = LogSettings.of(duration("1s"), 256);
+
+        assertThat(LogSettingsPolicy.beforeFirstEvent(first, files("1s 30d"))).isEqualTo(MONTH);
+        assertThat(LogSettingsPolicy.beforeFirstEvent(MONTH, files("1s 1s"))).isEqualTo(MONTH);
+    }
+
+    @Test
+    void oneOfSeveralCoordinatorsNeverShortensTheRetention() {
+        LogSettings two = after(MONTH, files("30d 30d", RUNNING_ONLY));
+        LogSettings one = after(two, files("30d", SETTLED));
+        LogSettings joined = after(one, files("30d 1d", RUNNING_ONLY));
+
+        for (LogSettings recorded : List.of(two, joined)) {
+            assertThat(LogSettingsPolicy.change(recorded, files("1d", RUNNING_ONLY))).isEmpty();
+            assertThat(LogSettingsPolicy.change(recorded, files("1d", SETTLED))).isEmpty();
+        }
+        assertThat(after(two, files("90d", SETTLED)).retention()).isEqualTo(duration("90d"));
+        assertThat(after(one, files("1d", RUNNING_ONLY)).retention()).isEqualTo(duration("1d"));
+    }
+
+    @Test
+    void aLoneCoordinatorThatInheritsEventsWaitsForTheOthers() {
+        assertThat(LogSettingsPolicy.change(null, files("1s", UNCONFIRMED))).isEmpty();
+        assertThat(LogSettingsPolicy.retentionForExpiry(null, files("1s", UNCONFIRMED))).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.lynse.http.retention;
 
 import static io.lynse.http.retention.SettingsSurvey.NodeRegistry.PERMANENT;
+import static io.lynse.http.retention.SettingsSurvey.NodeRegistry.RUNNING_ONLY;
 import static io.lynse.http.retention.Surveys.NOW;
 import static io.lynse.http.retention.Surveys.clocks;
 import static io.lynse.http.retention.Surveys.files;
@@ -64,6 +65,22 @@ class RetentionClockTest {
         assertThat(RetentionClock.start(null, files("1d"), 5L)).contains(new RetentionClock(5, 0));
         assertThat(RetentionClock.start(null, files("1d 1d down"), null)).contains(CLOCK);
         assertThat(RetentionClock.start(null, files("1d down"), null)).isEmpty();
+    }
+
+    @Test
+    void theReplacementOfTheOnlyCoordinatorStartsFromTheRecordedTime() {
+        LogSettings settings = LogSettings.of(Duration.ofDays(1), 1).withCoordinatorCount(1);
+        SettingsSurvey alone = files("1d", RUNNING_ONLY);
+        var earlier = new RetentionClock(NOW - YEAR, 0);
+
+        LogSettings recorded = earlier.recordIn(settings, alone);
+
+        RetentionClock started = RetentionClock.start(recorded, alone, null).orElseThrow();
+        assertThat(started.millis()).isEqualTo(NOW - YEAR);
+        assertThat(started.advance(recorded, alone, 1000).recordIn(recorded, alone))
+                .isEqualTo(recorded);
+        assertThat(earlier.recordIn(settings, files("1d 1d", RUNNING_ONLY))).isEqualTo(settings);
+        assertThat(earlier.recordIn(settings, files("1d"))).isEqualTo(settings);
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.List;
 
 class RetentionStatusTest {
     private static final LogSettings MONTH = LogSettings.of(Duration.ofDays(30), 256);
+    private static final LogSettings WEEK = LogSettings.of(Duration.ofDays(7), 256);
 
     private static List<String> problems(@Nullable LogSettings recorded, SettingsSurvey survey) {
         return new RetentionStatus(recorded, survey, true)
@@ -27,7 +28,9 @@ class RetentionStatusTest {
     void aFileThatDisagreesIsNamedWithoutDegradingTheStatus() {
         assertThat(problems(MONTH, files("30d 30s unset")))
                 .containsExactly("info retention_mismatch n1, n2");
-        assertThat(problems(MONTH, files("unset unset"))).isEmpty();
+        assertThat(problems(MONTH, files("unset unset")))
+                .containsExactly("info retention_mismatch n0, n1");
+        assertThat(problems(MONTH.restored(), files("unset unset"))).isEmpty();
         assertThat(problems(null, files("30d down")))
                 .containsExactly("info retention_not_recorded n1");
     }
@@ -35,10 +38,10 @@ class RetentionStatusTest {
     @Test
     void aWrongClockIsAWarningAndOrdinaryDowntimeIsNot() {
         long day = Duration.ofDays(1).toMillis();
-        assertThat(problems(MONTH, clocks(0, 900, -day))).containsExactly("warning clock_skew n2");
-        assertThat(problems(MONTH, clocks(day, day))).containsExactly("info clock_jump retention");
-        assertThat(problems(MONTH, clocks(365 * day)))
+        assertThat(problems(WEEK, clocks(0, 900, -day))).containsExactly("warning clock_skew n2");
+        assertThat(problems(WEEK, clocks(day, day))).containsExactly("info clock_jump retention");
+        assertThat(problems(WEEK, clocks(365 * day)))
                 .containsExactly("warning clock_jump retention");
-        assertThat(problems(MONTH, clocks(-day))).containsExactly("warning clock_jump retention");
+        assertThat(problems(WEEK, clocks(-day))).containsExactly("warning clock_jump retention");
     }
 }

@@ -55,7 +55,13 @@ import java.util.stream.IntStream;
 
 class MetadataWireTest {
     private static final LogSettings LOG_SETTINGS =
-            new LogSettings(Duration.ofDays(30), 64, List.of(Duration.ofDays(7)), 2, 99);
+            new LogSettings(
+                    Duration.ofDays(30),
+                    64,
+                    LogSettings.Origin.OPERATOR,
+                    List.of(Duration.ofDays(7)),
+                    2,
+                    99);
 
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");

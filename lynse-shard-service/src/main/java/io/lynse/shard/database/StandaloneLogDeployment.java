@@ -19,22 +19,38 @@ import java.util.function.Supplier;
 /**
  * Keeps the log settings of a standalone node with its streams, so that every checkpoint and backup
  * has them. A cluster member has none.
- *
- * @param restores describes the restore that this process has run
  */
-public record StandaloneLogDeployment(
-        NodeMembership membership,
-        ReplicaStreams streams,
-        StandaloneLogBackend backend,
-        Supplier<Optional<RestoreSummary>> restores)
-        implements LogDeployment {
+public final class StandaloneLogDeployment implements LogDeployment {
+    private final NodeMembership membership;
+    private final ReplicaStreams streams;
+    private final StandaloneLogBackend backend;
+    private final Supplier<Optional<RestoreSummary>> restores;
+    private volatile boolean hasRecorded;
+
+    /**
+     * Creates the deployment.
+     *
+     * @param restores describes the restore that this process has run
+     */
+    public StandaloneLogDeployment(
+            NodeMembership membership,
+            ReplicaStreams streams,
+            StandaloneLogBackend backend,
+            Supplier<Optional<RestoreSummary>> restores) {
+        this.membership = membership;
+        this.streams = streams;
+        this.backend = backend;
+        this.restores = restores;
+    }
+
     private boolean isStandalone() {
         return membership.state().persistent().assignment() == null;
     }
 
     @Override
     public @Nullable LogSettings recorded() {
-        return isStandalone() ? streams.logSettings() : null;
+        LogSettings stored = isStandalone() ? streams.logSettings() : null;
+        return stored != null && !hasRecorded && restore().isPresent() ? stored.restored() : stored;
     }
 
     /** The partition count has no effect on a single shard, so it is not reported. */
@@ -57,12 +73,19 @@ public record StandaloneLogDeployment(
 
     @Override
     public boolean recordsAgreement(SettingsSurvey survey) {
-        return hasStreams() && survey.reports().getFirst().retention() != null;
+        return hasStreams()
+                && (survey.reports().getFirst().retention() != null || recorded() != null);
+    }
+
+    @Override
+    public boolean isKnownEmpty() {
+        return !hasStreams();
     }
 
     @Override
     public void record(LogSettings settings, Deadline deadline) {
-        backend.record(settings, deadline);
+        if (!settings.equals(streams.logSettings())) backend.record(settings, deadline);
+        hasRecorded = true;
     }
 
     @Override

@@ -1,5 +1,15 @@
 package io.lynse.tests.processes.equal;
 
+import static io.lynse.tests.processes.equal.RetentionSteps.EVENTS;
+import static io.lynse.tests.processes.equal.RetentionSteps.TIMEOUT;
+import static io.lynse.tests.processes.equal.RetentionSteps.assertKept;
+import static io.lynse.tests.processes.equal.RetentionSteps.awaitCount;
+import static io.lynse.tests.processes.equal.RetentionSteps.awaitProblem;
+import static io.lynse.tests.processes.equal.RetentionSteps.configure;
+import static io.lynse.tests.processes.equal.RetentionSteps.ingest;
+import static io.lynse.tests.processes.equal.RetentionSteps.lynse;
+import static io.lynse.tests.processes.equal.RetentionSteps.retention;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,20 +25,16 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /** No single file or clock deletes log events, and deliberate changes still do. */
 class RetentionE2E {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration YEAR = Duration.ofDays(365);
-    private static final int EVENTS = 100;
 
     @Test
     void oneNodesFileChangesNothingAndAllFilesTogetherChangeTheRetention() throws Exception {
@@ -49,13 +55,27 @@ class RetentionE2E {
             makeLeader(cluster, odd);
             assertKept(odd, 2 * EVENTS);
 
-            configure(cluster, cluster.node(0), "retention: 1s");
-            restart(cluster.node(0));
+            cluster.node(0).stop();
             cluster.node(1).stop();
+            configure(cluster, cluster.node(0), "retention: 1s");
+            cluster.node(0).start().awaitReady();
             assertKept(odd, 2 * EVENTS);
 
-            configure(cluster, cluster.node(1), "retention: 1s");
+            configure(cluster, cluster.node(1), "");
             cluster.node(1).start().awaitReady();
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    awaitProblem(odd, "retention_mismatch")
+                                            .path("subject")
+                                            .asString()
+                                            .contains("node-2"));
+            assertKept(odd, 2 * EVENTS);
+            assertThat(retention(odd)).isEqualTo("30d");
+
+            cluster.node(1).stop();
+            configure(cluster, cluster.node(1), "retention: 1s");
+            cluster.node(1).start();
             awaitCount(odd, 0);
         }
     }
@@ -85,7 +105,14 @@ class RetentionE2E {
     void aCommandShowsWhatItDeletesAndOutlastsTheFilesAndARestore() throws Exception {
         Map<String, String> store = storeIn(Repository.freshDirectory("retention-store"));
         try (var cluster =
-                new EqualCluster("retention-command", 1, 2, "--retention", "30d")
+                new EqualCluster(
+                                "retention-command",
+                                1,
+                                2,
+                                "--retention",
+                                "30d",
+                                "--cluster-partition-count",
+                                "8")
                         .withStore(store)
                         .start()) {
             Node node = cluster.node(0);
@@ -100,14 +127,83 @@ class RetentionE2E {
             backUp(node);
         }
         try (var cluster =
-                new EqualCluster("retention-restored", 1, 2, "--restore-from-backup", "b")
+                new EqualCluster("retention-from-bucket", 1, 2, "--restore-from-bucket")
+                        .withStore(store)
+                        .start()) {
+            assertRestored(cluster.node(0));
+        }
+        try (var cluster =
+                new EqualCluster(
+                                "retention-from-backup",
+                                1,
+                                2,
+                                "--restore-from-backup",
+                                "b",
+                                "--retention",
+                                "1s",
+                                "--cluster-partition-count",
+                                "1")
                         .withStore(store)
                         .start()) {
             Node node = cluster.node(0);
-            assertKept(node, EVENTS);
-            assertThat(retention(node)).isEqualTo("90d");
+            assertRestored(node);
+            awaitProblem(node, "retention_mismatch");
             lynse(node, 0, "set", "1s", "--yes");
             awaitCount(node, 0);
+        }
+    }
+
+    private static void assertRestored(Node node) throws IOException {
+        assertKept(node, EVENTS);
+        assertThat(retention(node)).isEqualTo("90d");
+        assertThat(EqualCluster.status(node).at("/retention/partition_count").asInt()).isEqualTo(8);
+    }
+
+    @Test
+    void aStandaloneNodeFollowsItsFileExceptInARestore() throws Exception {
+        Path directory = Repository.freshDirectory("retention-standalone-file");
+        List<Integer> ports = FreePorts.find(2);
+        Map<String, String> store = storeIn(directory);
+        Node source = Node.shard("a", ports.get(0), directory).withVariables(store);
+        try (Node node = source.withFlags("--retention", "1h")) {
+            ingest(node.start().awaitReady());
+            assertThat(retention(node)).isEqualTo("1h");
+        }
+        try (source) {
+            source.start().awaitReady();
+            await().atMost(TIMEOUT).until(() -> retention(source).equals("7d"));
+            backUp(source);
+        }
+        Node restored =
+                Node.shard("b", ports.get(1), directory, "--restore-from-bucket")
+                        .withVariables(store);
+        try (Node node = restored.withFlags("--retention", "1s")) {
+            node.start().awaitReady();
+            assertKept(node, EVENTS);
+            node.kill();
+            node.start().awaitReady();
+            awaitProblem(node, "retention_mismatch");
+            assertKept(node, EVENTS);
+        }
+        // The restarts have taken longer than this retention.
+        try (Node node = restored.withFlags("--retention", "2s")) {
+            awaitCount(node.start().awaitReady(), 0);
+        }
+    }
+
+    @Test
+    void aClusterThatWasStoppedForLongerThanItsRetentionCatchesUpGradually() throws Exception {
+        try (var cluster = new EqualCluster("retention-downtime", 1, 1, "--retention", "30d")) {
+            WallClock clock = clockIn(cluster.directory());
+            Node node = cluster.withEnvironment(0, clock.environment());
+            cluster.start();
+            ingest(node);
+            node.stop();
+            clock.set(Duration.ofDays(40));
+            cluster.start();
+            awaitProblem(node, "clock_jump");
+            ingest(node);
+            assertKept(node, 2 * EVENTS);
         }
     }
 
@@ -153,43 +249,46 @@ class RetentionE2E {
     }
 
     @Test
-    void aStoppedCoordinatorHasNotAgreed() throws Exception {
+    void neitherTheClockNorTheFileOfOneCoordinatorDeletesEvents() throws Exception {
         try (Cluster cluster =
                 Cluster.builder("retention-coordinators")
                         .group("a")
                         .metadataOwners("a")
-                        .coordinators("c1", "c2")
+                        .coordinators("c1")
                         .environment(Map.of("LYNSE_RETENTION", "30d"))
                         .build()) {
             cluster.start().awaitServing();
-            ingest(cluster.node("c1"));
-            await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    cluster.api()
-                                                    .clusterInfo()
-                                                    .findPath("coordinator_count")
-                                                    .asInt(0)
-                                            == 2);
-            cluster.coordinators().forEach(Node::stop);
+            Node first = cluster.node("c1");
+            ingest(first);
+            awaitRecorded(first, "accepted_clock_millis", value -> value > 0);
+            first.stop();
 
-            Node first =
-                    cluster.reconfigure("c1", Map.of("LYNSE_RETENTION", "1s")).start().awaitReady();
-            awaitProblem(first, "retention_mismatch");
-            assertKept(first, EVENTS);
+            WallClock clock = clockIn(cluster.directory());
+            clock.set(YEAR);
+            try (Node replacement =
+                    cluster.addCoordinator("c2").withVariables(clock.environment())) {
+                replacement.start().awaitReady();
+                awaitProblem(replacement, "clock_jump");
+                assertKept(replacement, EVENTS);
+                replacement.stop();
+            }
 
-            cluster.reconfigure("c2", Map.of("LYNSE_RETENTION", "1s")).start().awaitReady();
-            awaitCount(first, 0);
+            first.start().awaitReady();
+            Node odd = cluster.addCoordinator("c3", "--retention", "1s").start().awaitReady();
+            awaitRecorded(odd, "coordinator_count", value -> value == 2);
+            first.stop();
+            awaitProblem(odd, "retention_mismatch");
+            assertKept(odd, EVENTS);
+
+            cluster.reconfigure("c1", Map.of("LYNSE_RETENTION", "1s")).start().awaitReady();
+            awaitCount(odd, 0);
         }
     }
 
-    /** Replaces the lines after those of the fixture, which end within the cluster block. */
-    private static void configure(EqualCluster cluster, Node node, String lines)
-            throws IOException {
-        Path file = cluster.configFile(node);
-        Files.writeString(
-                file,
-                Files.readString(file).replaceAll("(?s)# test.*", "") + "# test\n" + lines + "\n");
+    private static void awaitRecorded(Node node, String key, LongPredicate condition) {
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> condition.test(node.api().clusterInfo().findPath(key).asLong(0)));
     }
 
     private static void restart(Node node) throws IOException {
@@ -199,26 +298,34 @@ class RetentionE2E {
                 node, status -> status.path("status").asString().equals("healthy"));
     }
 
+    /** Pauses each other leader until it has lost the lease, which is faster than a restart. */
     private static void makeLeader(EqualCluster cluster, Node wanted) throws IOException {
-        for (int round = 0; round < 20; round++) {
-            String uri =
-                    await().atMost(TIMEOUT)
-                            .ignoreExceptions()
-                            .until(
-                                    () ->
-                                            wanted.api()
-                                                    .coordinatorStatus()
-                                                    .at("/leader/leader_uri")
-                                                    .asString(""),
-                                    found -> !found.isEmpty());
+        for (int round = 0; round < 30; round++) {
+            String uri = awaitLeaderOtherThan(wanted, "");
             if (uri.equals(wanted.uri())) return;
-            restart(
+            Node leader =
                     cluster.nodes().stream()
                             .filter(node -> node.uri().equals(uri))
                             .findFirst()
-                            .orElseThrow());
+                            .orElseThrow();
+            leader.pause();
+            awaitLeaderOtherThan(wanted, uri);
+            leader.resume();
+            EqualCluster.awaitHealthy(wanted, cluster.nodes().size());
         }
         throw new AssertionError(wanted.name() + " never became the leader");
+    }
+
+    private static String awaitLeaderOtherThan(Node observer, String uri) {
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () ->
+                                observer.api()
+                                        .coordinatorStatus()
+                                        .at("/leader/leader_uri")
+                                        .asString(""),
+                        found -> !found.isEmpty() && !found.equals(uri));
     }
 
     private static WallClock clockIn(Path directory) throws IOException {
@@ -247,87 +354,10 @@ class RetentionE2E {
                                         .equals("done"));
     }
 
-    private static void ingest(Node node) throws IOException {
-        var lines = new StringBuilder();
-        for (int i = 0; i < EVENTS; i++) lines.append("host=h").append(i).append(" level=info\n");
-        node.api()
-                .send(
-                        "POST",
-                        "/api/v1/ingest/raw",
-                        Map.of("Content-Type", "text/plain"),
-                        lines.toString().getBytes(StandardCharsets.UTF_8))
-                .orFail("ingest");
-    }
-
     private static long eventsOfFirstGroup(Node node) {
         return EqualCluster.awaitStatus(
                         node, status -> status.at("/events/groups/0/current").asBoolean(false))
                 .at("/events/groups/0/events")
                 .asLong();
-    }
-
-    private static long count(Node node) throws IOException {
-        return node.api()
-                .get("/api/v1/status")
-                .orFail("status")
-                .json()
-                .at("/data/events/total")
-                .asLong();
-    }
-
-    private static void awaitCount(Node node, long events) {
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> count(node) == events);
-    }
-
-    /** A new retention is checked within seconds. The preview shows the cutoff of later checks. */
-    private static void assertKept(Node node, long events) {
-        await().during(Duration.ofSeconds(6))
-                .atMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> count(node) == events);
-        JsonNode preview =
-                node.api()
-                        .callWithRetry(
-                                "/cluster/set-retention", Map.of("retention", retention(node)));
-        assertThat(preview.at("/deletes/events").asLong(-1)).isZero();
-    }
-
-    private static String retention(Node node) {
-        return EqualCluster.awaitStatus(node, _ -> true).at("/retention/retention").asString();
-    }
-
-    private static JsonNode awaitProblem(Node node, String code) {
-        return await().atMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(
-                        () ->
-                                node.api()
-                                        .get("/api/v1/cluster/health")
-                                        .json()
-                                        .at("/data/problems")
-                                        .valueStream()
-                                        .filter(
-                                                problem ->
-                                                        problem.path("code")
-                                                                .asString()
-                                                                .equals(code))
-                                        .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
-    }
-
-    private static String lynse(Node node, int exitCode, String... words) throws Exception {
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                Repository.root().resolve("bin/lynse").toString(),
-                                "retention",
-                                "--url",
-                                node.uri()));
-        command.addAll(List.of(words));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
     }
 }
