@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.RaftMessage;
 
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -29,6 +30,7 @@ import java.util.function.Function;
  */
 public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
 
+    private final VoteFile voteFile = new VoteFile();
     private volatile @Nullable RaftServer server;
 
     void open(RaftServer running) {
@@ -51,7 +53,11 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
                 RequestVoteRequestProto::getServerRequest,
                 in,
                 out,
-                (raft, vote) -> CompletableFuture.completedFuture(raft.requestVote(vote)));
+                (raft, vote) -> {
+                    var reply = raft.requestVote(vote);
+                    VoteFile.syncVote(raft, vote);
+                    return CompletableFuture.completedFuture(reply);
+                });
     }
 
     @Override
@@ -61,7 +67,22 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
                 AppendEntriesRequestProto::getServerRequest,
                 in,
                 out,
-                RaftServer::appendEntriesAsync);
+                this::append);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer raft, AppendEntriesRequestProto request) throws IOException {
+        return raft.appendEntriesAsync(request)
+                .thenApply(
+                        reply -> {
+                            try {
+                                voteFile.syncTerm(
+                                        raft, request.getServerRequest(), reply.getTerm());
+                                return reply;
+                            } catch (IOException failed) {
+                                throw new CompletionException(failed);
+                            }
+                        });
     }
 
     @Override
@@ -71,7 +92,11 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
                 InstallSnapshotRequestProto::getServerRequest,
                 in,
                 out,
-                (raft, chunk) -> CompletableFuture.completedFuture(raft.installSnapshot(chunk)));
+                (raft, chunk) -> {
+                    var reply = raft.installSnapshot(chunk);
+                    voteFile.syncTerm(raft, chunk.getServerRequest(), reply.getTerm());
+                    return CompletableFuture.completedFuture(reply);
+                });
     }
 
     @Override

@@ -111,6 +111,8 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto vote) throws IOException {
+        VoteFile.syncVote(server, vote); // a candidate has voted for itself
+
         return call(
                 vote.getServerRequest(),
                 vote,
