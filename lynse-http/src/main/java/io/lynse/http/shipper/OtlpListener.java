@@ -38,6 +38,7 @@ final class OtlpListener implements WebServerFactoryCustomizer<TomcatServletWebS
         var connector = new Connector();
         connector.setPort(Integer.parseInt(port));
         connector.setThrowOnFailure(true);
+        connector.setProperty("continueResponseTiming", "onRead"); // as on the HTTP port
         String host = address.substring(0, colon);
         // If the host is ignored, Tomcat listens on all interfaces.
         if (!host.isEmpty() && !connector.setProperty("address", host)) {

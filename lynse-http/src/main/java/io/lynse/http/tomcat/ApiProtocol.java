@@ -2,6 +2,7 @@ package io.lynse.http.tomcat;
 
 import io.lynse.memory.MemoryBudget;
 
+import org.apache.coyote.ContinueResponseTiming;
 import org.apache.coyote.Processor;
 import org.apache.coyote.Request;
 import org.apache.coyote.Response;
@@ -30,6 +31,8 @@ public final class ApiProtocol extends Http11NioProtocol {
         super(new ListenerFirstEndpoint());
         // Browsers send these characters of a query string without percent-encoding.
         setRelaxedQueryChars("|[]{}^`\\");
+        // A client that waits for "100 Continue" then does not upload a body that is rejected.
+        setContinueResponseTiming(ContinueResponseTiming.ON_REQUEST_BODY_READ.toString());
     }
 
     /** Must be called before the connector starts. */

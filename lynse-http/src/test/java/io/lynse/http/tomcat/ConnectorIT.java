@@ -72,6 +72,26 @@ class ConnectorIT {
                 .isEqualTo(200);
     }
 
+    @Test
+    void asksForABodyOnlyIfItWillBeRead() throws IOException {
+        String head =
+                """
+                POST /create_database HTTP/1.1\r
+                Host: db\r
+                Content-Type: application/json\r
+                Expect: 100-continue\r
+                Content-Length: %d\r
+                \r
+                """;
+        assertThat(exchange(head.formatted(1L << 30)).status()).isEqualTo(413);
+        String body = "{\"database_name\":\"continued\"}";
+        try (var connection = new RawConnection(server.uri("/"))) {
+            assertThat(connection.send(head.formatted(body.length())).receive().status())
+                    .isEqualTo(100);
+            assertThat(connection.send(body).receive().status()).isEqualTo(200);
+        }
+    }
+
     static final List<Arguments> REJECTED =
             List.of(
                     arguments(
