@@ -185,7 +185,7 @@ def pod_field(path: str) -> list[str]:
 
 
 def scale(replicas: int) -> None:
-    helm("upgrade", sys.argv[1], "--reuse-values", "--set", f"node.replicas={replicas}", "--wait")
+    helm("upgrade", sys.argv[1], "--reset-then-reuse-values", "--set", f"node.replicas={replicas}", "--wait")
 
 
 @contextlib.contextmanager

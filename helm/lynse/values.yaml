@@ -68,6 +68,14 @@ tls:
   existingSecret: ""
   # Enables mutual TLS between the pods.
   requireNodeCertificates: false
+  caBundle:
+    # Name of an existing ConfigMap with the trusted CA certificates. If set, it replaces `ca.crt` of the certificate's
+    # Secret, so that two CAs can be trusted while the CA changes.
+    existingConfigMap: ""
+    # Name of an existing Secret to use instead of a ConfigMap.
+    existingSecret: ""
+    # Name of the entry that contains the PEM certificates.
+    entry: ca.crt
 
 snapshots:
   # Name of an existing PersistentVolumeClaim for snapshots and exports. All coordinators or equal nodes mount it, so it

@@ -65,6 +65,22 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "lynse.tlsSecret" -}}{{ (.Values.tls).existingSecret | default "" }}{{- end -}}
 {{- define "lynse.keysFileSecret" -}}{{ (.Values.auth.keysFile).existingSecret | default "" }}{{- end -}}
 
+{{- /* The separate CA bundle as YAML with the keys kind, name and key. Empty if there is none. */ -}}
+{{- define "lynse.caBundle" -}}
+{{- $bundle := (.Values.tls).caBundle | default dict -}}
+{{- with or $bundle.existingConfigMap $bundle.existingSecret -}}
+{{- dict "kind" (ternary "secret" "configMap" (empty $bundle.existingConfigMap)) "name" . "key" ($bundle.entry | default "ca.crt") | toYaml -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The source of a projected volume that provides the CA bundle as ca.crt. Argument: the parsed lynse.caBundle. */ -}}
+{{- define "lynse.caBundleSource" -}}
+- {{ .kind }}:
+    name: {{ quote .name }}
+    items:
+      - {key: {{ quote .key }}, path: ca.crt}
+{{- end -}}
+
 {{- define "lynse.snapshotClaim" -}}{{ (.Values.snapshots).existingClaim | default "" }}{{- end -}}
 
 {{- define "lynse.snapshotRoot" -}}
@@ -88,12 +104,23 @@ The mounts must not use subPath, because the kubelet does not update such a moun
 {{- define "lynse.optionalVolumes" -}}
 {{- with include "lynse.tlsSecret" .root }}
 - name: tls
+  {{- if include "lynse.caBundle" $.root }}
+  projected:
+    sources:
+      - secret:
+          name: {{ quote . }}
+          items:
+            - {key: tls.crt, path: tls.crt}
+            - {key: tls.key, path: tls.key}
+      {{- include "lynse.caBundleSource" (include "lynse.caBundle" $.root | fromYaml) | nindent 6 }}
+  {{- else }}
   secret:
     secretName: {{ quote . }}
     items:
       - {key: tls.crt, path: tls.crt}
       - {key: tls.key, path: tls.key}
       - {key: ca.crt, path: ca.crt}
+  {{- end }}
 {{- end }}
 {{- if and .servesClients (include "lynse.keysFileSecret" .root) }}
 - name: keys
@@ -444,10 +471,16 @@ securityContext: {{- toYaml .root.Values.podSecurityContext | nindent 2 }}
 {{- with $tlsSecret }}
 volumes:
   - name: tls
+    {{- if include "lynse.caBundle" $.root }}
+    projected:
+      sources:
+        {{- include "lynse.caBundleSource" (include "lynse.caBundle" $.root | fromYaml) | nindent 8 }}
+    {{- else }}
     secret:
       secretName: {{ quote . }}
       items:
         - {key: ca.crt, path: ca.crt}
+    {{- end }}
 {{- end }}
 containers:
   - name: {{ .name }}

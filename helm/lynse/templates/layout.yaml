@@ -1,6 +1,6 @@
 {{- /*
 Rejects a change of the layout, which would replace the running pods with an empty cluster. An upgrade that sets a value
-without --reuse-values would otherwise do that, because it resets `layout` to its default.
+without --reset-then-reuse-values would otherwise do that, because it resets `layout` to its default.
 */ -}}
 {{- $hasEqualNodes := not (empty (include "lynse.hasEqualNodes" .)) }}
 {{- $otherService := printf "%s-%s" (include "lynse.fullname" .) (ternary "shards" "nodes" $hasEqualNodes) }}

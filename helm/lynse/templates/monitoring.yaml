@@ -33,10 +33,11 @@ spec:
       tlsConfig:
         # Prometheus connects to pod IP addresses. All pods have one certificate, which includes this name.
         serverName: {{ include "lynse.serviceHost" $ }}
+        {{- $ca := include "lynse.caBundle" $ | fromYaml | default (dict "kind" "secret" "name" . "key" "ca.crt") }}
         ca:
-          secret:
-            name: {{ quote . }}
-            key: ca.crt
+          {{ $ca.kind }}:
+            name: {{ quote $ca.name }}
+            key: {{ quote $ca.key }}
       {{- end }}
       {{- $isShard := eq $component "shard" }}
       {{- if include (ternary "lynse.hasShardKey" "lynse.hasClientKey" $isShard) $ }}

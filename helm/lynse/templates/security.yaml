@@ -3,6 +3,12 @@
 {{- if and (.Values.tls).requireNodeCertificates (not $hasTls) }}
 {{- fail "tls.requireNodeCertificates needs a certificate. Set tls.existingSecret." }}
 {{- end }}
+{{- if and (include "lynse.caBundle" .) (not $hasTls) }}
+{{- fail "tls.caBundle needs a certificate. Set tls.existingSecret." }}
+{{- end }}
+{{- if and ((.Values.tls).caBundle).existingConfigMap ((.Values.tls).caBundle).existingSecret }}
+{{- fail "tls.caBundle has both existingConfigMap and existingSecret. Remove one." }}
+{{- end }}
 {{- if include "lynse.keysFileSecret" . }}
 {{- if not (include "lynse.hasClientKey" .) }}
 {{- fail "auth.keysFile needs a client key, because the pods never send keys from the file. Set auth.clientKey or auth.existingSecret." }}

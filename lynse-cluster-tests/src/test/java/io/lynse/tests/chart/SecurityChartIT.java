@@ -105,6 +105,45 @@ class SecurityChartIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"shards, existingConfigMap, configMap", "equal-nodes, existingSecret, secret"})
+    void aCaBundleReplacesTheCaOfTheSecretEverywhere(String layout, String value, String kind)
+            throws IOException {
+        Manifests chart =
+                helm().render(
+                                DEFAULTS,
+                                "--set",
+                                "layout=" + layout + ",monitoring.serviceMonitor.enabled=true",
+                                "--set",
+                                "tls.existingSecret=certificate,tls.caBundle.entry=all.pem,tls.caBundle."
+                                        + value
+                                        + "=trust");
+        String bundle =
+                "{'" + kind + "':{'name':'trust','items':[{'key':'all.pem','path':'ca.crt'}]}}";
+        assertThat(chart.workloads()).isNotEmpty();
+        for (JsonNode workload : chart.workloads()) {
+            JsonNode sources =
+                    find(workload.at("/spec/template/spec/volumes"), "name", "tls")
+                            .at("/projected/sources");
+            assertThat(sources.at("/0/secret/name").asText()).isEqualTo("certificate");
+            assertThat(sources.get(0).findValuesAsText("path"))
+                    .containsExactly("tls.crt", "tls.key");
+            assertThat(sources.get(1)).hasToString(bundle.replace('\'', '"'));
+        }
+        assertThat(
+                        chart.ofKind("Pod")
+                                .map(pod -> pod.at("/spec/volumes/0/projected/sources").toString()))
+                .containsOnly("[" + bundle.replace('\'', '"') + "]");
+        assertThat(
+                        chart.ofKind("ServiceMonitor")
+                                .map(
+                                        monitor ->
+                                                monitor.at("/spec/endpoints/0/tlsConfig/ca/" + kind)
+                                                        .toString()))
+                .containsOnly("{\"name\":\"trust\",\"key\":\"all.pem\"}");
+        chart.all().forEach(StrictKubernetes::check);
+    }
+
+    @ParameterizedTest
     @CsvSource({"10.1.2.3, 10-1-2-3", "fd00::7, fd00--7"})
     void aCoordinatorAdvertisesItsPodDnsName(String ip, String label) throws Exception {
         JsonNode deployment = secured("shards").named("Deployment", "release-lynse-coordinator");
@@ -120,6 +159,9 @@ class SecurityChartIT {
     @ParameterizedTest
     @CsvSource({
         "tls.requireNodeCertificates=true, Set tls.existingSecret",
+        "tls.caBundle.existingConfigMap=a, Set tls.existingSecret",
+        "'tls.existingSecret=a,tls.caBundle.existingConfigMap=b,tls.caBundle.existingSecret=c',"
+                + " Remove one",
         "auth.keysFile.existingSecret=keys, Set auth.clientKey",
         "'auth.keysFile.existingSecret=keys,auth.clientKey=key', Set auth.shardKey"
     })
