@@ -61,7 +61,7 @@ RUN set -- --role single; port=0; \
     else echo 'no class archive was created:'; tail -n 20 /tmp/start.log; fi; \
     rm -rf /tmp/*
 # A numeric user needs no entry in /etc/passwd. The user owns /data before the volume is mounted on it.
-RUN mkdir -p /data && chown 10001:10001 /data
+RUN mkdir -p /data && chown 10001:10001 /data && chmod 700 /data
 USER 10001:10001
 VOLUME /data
 

@@ -16,10 +16,10 @@ import java.util.Set;
 record Layout(String root) {
 
     /**
-     * The packages that every module may use: the types that both services share, and request
-     * memory.
+     * The packages that every module may use: the types that both services share, request memory,
+     * and file permissions.
      */
-    static final Set<String> PROTO = Set.of("model", "error", "wire", "memory");
+    static final Set<String> PROTO = Set.of("model", "error", "wire", "memory", "files");
 
     /**
      * Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are
@@ -42,6 +42,7 @@ record Layout(String root) {
                     Map.entry("error", Set.of()),
                     Map.entry("wire", Set.of()),
                     Map.entry("memory", Set.of()),
+                    Map.entry("files", Set.of()),
                     Map.entry("metadata", Set.of()),
                     Map.entry("storage", Set.of()),
                     Map.entry("engine", Set.of("storage")),

@@ -3,6 +3,7 @@ package io.lynse.coordinator.metadata;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.error.LynseException;
+import io.lynse.files.PrivateFiles;
 import io.lynse.metadata.ClusterImage;
 
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ public final class StateFile implements AutoCloseable {
     public static StateFile open(Path path) {
         Path absolute = path.toAbsolutePath().normalize();
         try {
-            Files.createDirectories(parentDirectory(absolute));
+            PrivateFiles.createDirectories(parentDirectory(absolute));
             FileChannel channel =
                     FileChannel.open(
                             lockPath(absolute),
@@ -151,12 +152,7 @@ public final class StateFile implements AutoCloseable {
         byte[] bytes = PRETTY.writeValueAsBytes(StateDocument.compact(image));
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
         try {
-            try (var out =
-                    FileChannel.open(
-                            temporary,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.TRUNCATE_EXISTING,
-                            StandardOpenOption.WRITE)) {
+            try (var out = PrivateFiles.overwrite(temporary)) {
                 var remaining = ByteBuffer.wrap(bytes);
                 while (remaining.hasRemaining()) out.write(remaining);
                 out.force(true);

@@ -2,6 +2,7 @@ package io.lynse.http.snapshot;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.PrivateFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ final class StagedDirectory {
         Path existing = staging;
         while (!Files.exists(existing)) existing = parent(existing);
         try {
-            Files.createDirectories(staging);
+            PrivateFiles.createDirectories(staging);
         } catch (IOException failed) {
             throw target.invalid(cannotWrite(target, failed));
         }

@@ -1,5 +1,6 @@
 package io.lynse.objectstore.store;
 
+import io.lynse.files.PrivateFiles;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class DirectoryObjectStore implements ObjectStore {
         this.root = root.toAbsolutePath().normalize();
         try {
             if (!Files.isDirectory(this.root)) {
-                Files.createDirectories(this.root);
+                PrivateFiles.createDirectories(this.root);
                 fsync(parent(this.root));
             }
             var staged = new ArrayList<ObjectInfo>();
@@ -70,7 +71,7 @@ public final class DirectoryObjectStore implements ObjectStore {
         Path staged = root.resolve(ObjectKeys.STAGING).resolve(UUID.randomUUID().toString());
         try {
             checkRoot();
-            Files.createDirectories(parent(staged));
+            PrivateFiles.createDirectories(parent(staged));
             try {
                 write(staged, key, bytes, content);
                 rename(staged, target);
@@ -106,6 +107,10 @@ public final class DirectoryObjectStore implements ObjectStore {
         for (int attempt = 1; ; attempt++) {
             try {
                 checkRoot();
+                // The root may be a mount point that every user can read.
+                Path relative = root.relativize(target);
+                if (relative.getNameCount() > 1)
+                    PrivateFiles.createDirectories(root.resolve(relative.getName(0)));
                 Files.createDirectories(parent(target));
                 Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
                 return;

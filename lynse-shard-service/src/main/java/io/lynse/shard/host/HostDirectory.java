@@ -99,7 +99,7 @@ public final class HostDirectory implements AutoCloseable {
                                 + identity.name()
                                 + "', or specify an empty data_dir");
             }
-            AtomicFile.makeDirectory(directory.resolve(MEMBERS));
+            AtomicFile.makePrivateDirectory(directory.resolve(MEMBERS));
             return new HostDirectory(directory, identity);
         } catch (IOException | RuntimeException failure) {
             directory.close();

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.ManagedChannel;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.PrivateFiles;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
@@ -45,7 +46,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +121,7 @@ public final class MetadataOwner implements AutoCloseable {
             OwnerSettings settings,
             Function<String, ManagedChannel> connect)
             throws IOException {
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         var properties = settings.properties(directory);
         RaftLogRecovery.recover(directory);
         SnapshotGapRepair.repair(

@@ -1,5 +1,7 @@
 package io.lynse.storage.directory;
 
+import io.lynse.files.PrivateFiles;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -32,11 +34,13 @@ public final class AtomicFile {
         Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
         try {
             try (FileChannel out =
-                    FileChannel.open(
-                            temporary,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.WRITE,
-                            StandardOpenOption.TRUNCATE_EXISTING)) {
+                    isPrivate(file)
+                            ? PrivateFiles.overwrite(temporary)
+                            : FileChannel.open(
+                                    temporary,
+                                    StandardOpenOption.CREATE,
+                                    StandardOpenOption.WRITE,
+                                    StandardOpenOption.TRUNCATE_EXISTING)) {
                 ByteBuffer buffer = ByteBuffer.wrap(content);
                 while (buffer.hasRemaining()) out.write(buffer);
                 out.force(true);
@@ -53,6 +57,15 @@ public final class AtomicFile {
             throw new UncheckedIOException(
                     "cannot write " + file + ": " + failure.getMessage(), failure);
         }
+    }
+
+    /**
+     * A new data directory may have been created with a mode that lets every user read. The files
+     * at its top level are therefore private, unless other users can already read its id file.
+     */
+    private static boolean isPrivate(Path file) throws IOException {
+        Path id = file.resolveSibling(DataDirectory.NODE_ID);
+        return Files.exists(id) ? !PrivateFiles.isReadableByOthers(id) : id.equals(file);
     }
 
     /**
@@ -74,15 +87,28 @@ public final class AtomicFile {
     /**
      * Durably creates a directory and any missing parents. The parent is fsynced even if the
      * directory exists, because the process that created it may have crashed before its fsync.
+     * Missing parents are private, and the umask decides the mode of the directory itself.
      */
     public static void makeDirectory(Path path) throws IOException {
-        Path directory = path.toAbsolutePath();
-        Path parent = Objects.requireNonNull(directory.getParent(), "the directory has no parent");
-        if (!Files.isDirectory(directory)) {
-            if (!Files.isDirectory(parent)) makeDirectory(parent);
-            Files.createDirectories(directory); // Tolerates concurrent creation.
-        }
+        Path parent = makeParent(path);
+        if (!Files.isDirectory(path))
+            Files.createDirectories(path); // Tolerates concurrent creation.
         syncDirectory(parent);
+    }
+
+    /** Like {@link #makeDirectory}, for a directory that other users must not read. */
+    public static void makePrivateDirectory(Path path) throws IOException {
+        Path parent = makeParent(path);
+        if (!Files.isDirectory(path)) PrivateFiles.createDirectories(path);
+        syncDirectory(parent);
+    }
+
+    private static Path makeParent(Path path) throws IOException {
+        Path parent =
+                Objects.requireNonNull(
+                        path.toAbsolutePath().getParent(), "the directory has no parent");
+        if (!Files.isDirectory(parent)) makePrivateDirectory(parent);
+        return parent;
     }
 
     /**

@@ -49,7 +49,7 @@ public final class DataDirectory implements AutoCloseable {
     public static final String SNAPSHOT_ROOT = "snapshots";
 
     private static final String LOCK = "lynse.lock";
-    private static final String NODE_ID = "node.id";
+    static final String NODE_ID = "node.id";
     private static final String FINGERPRINT = "node.place";
     private static final String ADOPTED = "node.adopted";
 
@@ -214,7 +214,7 @@ public final class DataDirectory implements AutoCloseable {
             // A directory with an id is already durable. Skipping the fsync avoids needing read
             // access to the parent.
             if (!Files.isDirectory(path) || !Files.exists(path.resolve(NODE_ID))) {
-                AtomicFile.makeDirectory(path);
+                AtomicFile.makePrivateDirectory(path);
             }
         } catch (FileAlreadyExistsException file) {
             throw new DataDirectoryException(

@@ -17,7 +17,7 @@ record DirectoryDisk(Path directory) implements LogDisk {
 
     /** Durably creates the directory if it does not exist. */
     static DirectoryDisk at(Path path) throws IOException {
-        AtomicFile.makeDirectory(path);
+        AtomicFile.makePrivateDirectory(path);
         return new DirectoryDisk(path.toAbsolutePath());
     }
 
