@@ -47,6 +47,11 @@ record MeteredObjectStore(ObjectStore store, MeterRegistry registry) implements 
     }
 
     @Override
+    public boolean keepsDeletedVersions() {
+        return store.keepsDeletedVersions();
+    }
+
+    @Override
     public String locate(String key) {
         return store.locate(key);
     }

@@ -84,9 +84,17 @@ public final class GarbageSweep {
                                 remaining == 0
                                         ? ""
                                         : "; " + remaining + " more remain for the next sweep"));
+        boolean versioned = store.keepsDeletedVersions();
+        if (versioned) {
+            lines.add(
+                    "the bucket is versioned: deleted objects use space until a lifecycle rule"
+                            + " expires their noncurrent versions");
+        }
         return new BackupReport(
                 lines,
                 Map.of(
+                        "versioned_bucket",
+                        versioned,
                         "dry_run",
                         dryRun,
                         "objects",

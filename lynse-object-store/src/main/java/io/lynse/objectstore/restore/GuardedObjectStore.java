@@ -83,6 +83,11 @@ public final class GuardedObjectStore implements ObjectStore {
     }
 
     @Override
+    public boolean keepsDeletedVersions() {
+        return store.keepsDeletedVersions();
+    }
+
+    @Override
     public String locate(String key) {
         return store.locate(key);
     }

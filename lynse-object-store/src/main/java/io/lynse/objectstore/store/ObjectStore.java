@@ -56,6 +56,14 @@ public interface ObjectStore extends AutoCloseable {
     void delete(String key);
 
     /**
+     * Returns whether the last deletion left the content behind as a noncurrent version, as a
+     * versioned bucket does. That content uses space until a lifecycle rule expires it.
+     */
+    default boolean keepsDeletedVersions() {
+        return false;
+    }
+
+    /**
      * Returns the full location of a key for messages, such as {@code s3://bucket/prefix/key}. It
      * contains no secret.
      */

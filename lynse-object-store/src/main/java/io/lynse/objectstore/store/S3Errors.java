@@ -3,10 +3,8 @@ package io.lynse.objectstore.store;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.exception.SdkClientException;
 
 import java.net.UnknownHostException;
 import java.util.Objects;
@@ -22,25 +20,7 @@ final class S3Errors {
 
     private record Diagnosis(StoreFailure failure, String text) {}
 
-    private static final class CredentialsUnavailable extends RuntimeException {
-        CredentialsUnavailable(RuntimeException cause) {
-            super("cannot load AWS credentials", cause);
-        }
-    }
-
     private S3Errors() {}
-
-    /** Returns a provider whose failures {@link #explain} can distinguish from network errors. */
-    static AwsCredentialsProvider markingFailures(AwsCredentialsProvider provider) {
-        return () -> {
-            try {
-                return provider.resolveCredentials();
-            } catch (RuntimeException failed) {
-                throw SdkClientException.create(
-                        "cannot sign the request", new CredentialsUnavailable(failed));
-            }
-        };
-    }
 
     static ObjectStoreException explain(
             S3Bucket settings, String action, String location, RuntimeException failed) {
@@ -63,6 +43,13 @@ final class S3Errors {
         String code = code(response);
         int status = response.statusCode();
         String detail = " (HTTP " + (status + " " + code).strip() + "). ";
+        if (code.startsWith("KMS.") && status < 500 && !code.contains("Throttling")) {
+            return misconfigured(
+                    "the bucket's KMS key cannot be used"
+                            + detail
+                            + "Check that the key exists and is enabled, and allow"
+                            + " kms:GenerateDataKey and kms:Decrypt on it.");
+        }
         return switch (code) {
             case "NoSuchBucket" ->
                     misconfigured(
@@ -91,6 +78,11 @@ final class S3Errors {
                             "this node's clock differs from the server's"
                                     + detail
                                     + "Synchronize the clock.");
+            case "KMS.ThrottlingException" ->
+                    unavailable(
+                            "KMS limits the request rate"
+                                    + detail
+                                    + "Turn on S3 Bucket Keys, or raise the quota.");
             case "RequestTimeout", "BadDigest", "IncompleteBody", "NoSuchUpload" ->
                     unavailable("the transfer failed" + detail + "Check the network and retry.");
             default -> ofStatus(settings, status, detail);
@@ -103,7 +95,9 @@ final class S3Errors {
                     "access is denied"
                             + detail
                             + "Check the credentials, and allow s3:ListBucket, s3:GetObject,"
-                            + " s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload.");
+                            + " s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload. With a"
+                            + " customer-managed KMS key, also allow kms:GenerateDataKey and"
+                            + " kms:Decrypt.");
         }
         if (status >= 500 || status == 408 || status == 409 || status == 429) {
             return unavailable(
@@ -123,10 +117,8 @@ final class S3Errors {
     private static Diagnosis ofClientFailure(S3Bucket settings, RuntimeException failed) {
         Throwable root = failed;
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CredentialsUnavailable) {
-                return misconfigured(
-                        "no AWS credentials were found. Set AWS_ACCESS_KEY_ID and"
-                                + " AWS_SECRET_ACCESS_KEY, or give the node an IAM role.");
+            if (cause instanceof S3Credentials.UnavailableException) {
+                return misconfigured(String.valueOf(cause.getMessage()));
             }
             if (cause instanceof SSLHandshakeException) {
                 return unavailable(

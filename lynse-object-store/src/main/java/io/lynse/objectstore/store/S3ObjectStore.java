@@ -3,6 +3,9 @@ package io.lynse.objectstore.store;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -20,6 +23,7 @@ import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -39,6 +43,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -63,11 +68,14 @@ public final class S3ObjectStore implements ObjectStore {
 
     private static final Duration CALL_TIMEOUT_PER_MIB = Duration.ofSeconds(4);
 
+    private static final Logger log = LoggerFactory.getLogger(S3ObjectStore.class);
+
     private final S3Bucket settings;
     private final AwsCredentialsProvider credentials;
     private final int pageSize;
     private final S3Client client;
     private final Semaphore bufferMib = new Semaphore(BUFFERED_MIB_MAX, true);
+    private final AtomicBoolean versioned = new AtomicBoolean();
 
     /** Uses the standard credential chain of the AWS SDK. */
     public S3ObjectStore(S3Bucket settings) {
@@ -81,7 +89,7 @@ public final class S3ObjectStore implements ObjectStore {
         S3ClientBuilder builder =
                 S3Client.builder()
                         .region(Region.of(settings.region()))
-                        .credentialsProvider(S3Errors.markingFailures(credentials))
+                        .credentialsProvider(new S3Credentials(credentials))
                         .forcePathStyle(settings.forcePathStyle())
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -309,11 +317,32 @@ public final class S3ObjectStore implements ObjectStore {
         DeleteObjectRequest request =
                 DeleteObjectRequest.builder().bucket(settings.bucket()).key(fullKey(key)).build();
         try {
-            call("delete", key, () -> client.deleteObject(request));
+            recordVersioning(call("delete", key, () -> client.deleteObject(request)));
         } catch (ObjectStoreException failed) {
             // Unlike AWS, some servers report the deletion of a missing object as an error.
             if (failed.failure() != StoreFailure.MISSING) throw failed;
         }
+    }
+
+    /** The response shows the versioning, so the node needs no permission to read that setting. */
+    private void recordVersioning(DeleteObjectResponse response) {
+        // With suspended versioning, the marker has the version "null" and replaces the object.
+        boolean kept =
+                Boolean.TRUE.equals(response.deleteMarker())
+                        && response.versionId() != null
+                        && !response.versionId().equals("null");
+        if (!versioned.getAndSet(kept) && kept) {
+            log.atWarn()
+                    .addKeyValue("bucket", settings.bucket())
+                    .log(
+                            "the bucket is versioned, so deletions free no space unless a lifecycle"
+                                + " rule expires noncurrent versions; see docs/operations/s3.md");
+        }
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return versioned.get();
     }
 
     @Override

@@ -2,6 +2,9 @@ package io.lynse.objectstore.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.objectstore.backup.GarbageSweep;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.testkit.process.MinioServer;
 import io.lynse.testkit.process.Repository;
@@ -11,8 +14,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 
 /** Runs the contract against MinIO, and checks outages. */
 @EnabledIf("io.lynse.testkit.process.MinioServer#isInstalled")
@@ -39,6 +47,39 @@ class MinioStoreE2E extends S3StoreContract {
     void wrongRegionIsReported() {
         try (ObjectStore other = open(BUCKET, "eu-west-1", endpoint(), CREDENTIALS)) {
             assertAllFail(other, StoreFailure.MISCONFIGURED, "Set storage.s3_region");
+        }
+    }
+
+    @Test
+    void sweepReportsAVersionedBucket() {
+        try (S3Client client = client(endpoint());
+                ObjectStore bucket = open("versioned", REGION, endpoint(), CREDENTIALS)) {
+            client.createBucket(request -> request.bucket("versioned"));
+            var sweep = new GarbageSweep(new GuardedObjectStore(bucket), Duration.ofHours(1), 1);
+            for (int epoch = 1; epoch <= 4; epoch++)
+                bucket.put(BucketLayout.image("c", epoch), BYTES);
+            Instant later = Instant.now().plus(Duration.ofHours(2));
+            assertThat(sweep.run("c", later, _ -> {}).result())
+                    .containsEntry("objects", 1)
+                    .containsEntry("versioned_bucket", false);
+
+            client.putBucketVersioning(
+                    request ->
+                            request.bucket("versioned")
+                                    .versioningConfiguration(
+                                            v -> v.status(BucketVersioningStatus.ENABLED)));
+            assertThat(sweep.run("c", later, _ -> {}).result())
+                    .containsEntry("objects", 1)
+                    .containsEntry("versioned_bucket", true);
+
+            client.putBucketVersioning(
+                    request ->
+                            request.bucket("versioned")
+                                    .versioningConfiguration(
+                                            v -> v.status(BucketVersioningStatus.SUSPENDED)));
+            assertThat(sweep.run("c", later, _ -> {}).result())
+                    .containsEntry("objects", 1)
+                    .containsEntry("versioned_bucket", false);
         }
     }
 
