@@ -20,10 +20,16 @@ public final class Variables {
     /** Plausible guesses that are more than a typing error away, by the name without its prefix. */
     private static final Map<String, Pattern> GUESSES =
             Map.of(
-                    "RETENTION", Pattern.compile("RETENTION_.*|.*_RETENTION"),
-                    "TLS_CERTIFICATE", Pattern.compile("(TLS|SSL)_CERT.*"),
-                    "TLS_PRIVATE_KEY", Pattern.compile("(TLS|SSL)_(PRIVATE_)?KEY.*"),
-                    "STORAGE_S3_BUCKET", Pattern.compile("(S3|STORAGE)_BUCKET"));
+                    "API_KEY",
+                    Pattern.compile("AUTH_(KEY|TOKEN)|API_TOKEN"),
+                    "RETENTION",
+                    Pattern.compile("RETENTION_.*|.*_RETENTION"),
+                    "TLS_CERTIFICATE",
+                    Pattern.compile("(TLS|SSL)_CERT.*"),
+                    "TLS_PRIVATE_KEY",
+                    Pattern.compile("(TLS|SSL)_(PRIVATE_)?KEY.*"),
+                    "STORAGE_S3_BUCKET",
+                    Pattern.compile("(S3|STORAGE)_BUCKET"));
 
     /** Shorter names, such as HOST and PORT, are one edit away from too many words. */
     private static final int NAME_LENGTH_MIN = 6;

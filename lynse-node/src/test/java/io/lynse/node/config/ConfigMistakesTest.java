@@ -151,6 +151,7 @@ class ConfigMistakesTest {
     @CsvSource({
         "LYNSE_APIKEY, LYNSE_API_KEY",
         "lynse_api_key, LYNSE_API_KEY",
+        "LYNSE_AUTH_TOKEN, LYNSE_API_KEY",
         "LYSNE_API_KEY, LYNSE_API_KEY",
         "LYNSE_API_KEY_FILE, LYNSE_API_KEYS_FILE",
         "LYNXDB_RETENSION, LYNXDB_RETENTION",
