@@ -81,7 +81,7 @@ final class LineHeader {
         if (!skipHostName()) return;
         int to = in.position;
         boolean isSyslog = hasPriority || timestamp == Shape.BSD || tagFollows(from, timestampEnd);
-        if (isSyslog && !isLevel(from, to))
+        if (isSyslog && !isLevel(in.text, from, to))
             event.set(LogEvent.HOST, FieldType.STRING, in.text, from, to - from);
     }
 
@@ -114,9 +114,9 @@ final class LineHeader {
         if (to == from) return false;
         if (in.skip('[')) {
             in.number(1, 9);
-            return !in.mismatch && in.skip("]:") && !isLevel(from, to);
+            return !in.mismatch && in.skip("]:") && !isLevel(in.text, from, to);
         }
-        if (!in.skip(':') || isLevel(from, to)) return false;
+        if (!in.skip(':') || isLevel(in.text, from, to)) return false;
         if (TAGS_WITHOUT_PID.contains(FieldNameCache.get(in.text, from, to - from))) return true;
         if (timestampEnd - timestampStart != RSYSLOG_TIMESTAMP_BYTES
                 || !isLetter(in.text[hostStart])) return false;
@@ -133,10 +133,10 @@ final class LineHeader {
         return true;
     }
 
-    private boolean isLevel(int from, int to) {
+    static boolean isLevel(byte[] text, int from, int to) {
         return to - from <= LEVEL_BYTES_MAX
                 && LEVELS.contains(
-                        FieldNameCache.get(in.text, from, to - from).toLowerCase(Locale.ROOT));
+                        FieldNameCache.get(text, from, to - from).toLowerCase(Locale.ROOT));
     }
 
     private static boolean isNamePart(byte character) {

@@ -36,6 +36,7 @@ final class TimestampParser {
 
     private static final int FRACTION_DIGITS_MAX = 9;
     private static final int ISO_MINUTE_BYTES = "2015-10-18T18:01".length();
+    private static final int LIVE_SECONDS_MAX = 10 * 60;
     private static final int NO_YEAR = -1;
     private static final int EPOCH_YEAR = 1970;
     private static final List<String> MONTHS =
@@ -56,6 +57,7 @@ final class TimestampParser {
     private final ZoneReader zones;
 
     private boolean leading;
+    private boolean formatHasZone;
     private Shape shape = Shape.ABSENT;
     private int secondOfDay;
     private int nanos;
@@ -103,6 +105,8 @@ final class TimestampParser {
         in.begin(bytes, from, to);
         leading = isLeading;
         shape = Shape.DATED;
+        formatHasZone = false;
+        zones.reset();
         if (startsWithKnownMinute()) {
             secondOfDay = minuteOfDay * 60 + in.number(2, 2);
             fraction();
@@ -139,6 +143,7 @@ final class TimestampParser {
             in.expectPadding();
         }
         int digits = in.digitsAhead();
+        formatHasZone = hasWeekday && digits > 0; // journalctl's short-full, and RFC 2822
         return switch (digits) {
             case 0 -> monthFirst(hasWeekday);
             case 1, 2 -> isUpperCase(in.peek(digits + 1)) ? dayFirst() : numeric();
@@ -395,8 +400,19 @@ final class TimestampParser {
 
     private long instant(long epochDay) {
         long localSeconds = epochDay * SECONDS_PER_DAY + secondOfDay;
+        ZoneOffset doubtful = zones.doubtful();
+        if (doubtful != null && (formatHasZone || isLive(localSeconds, doubtful))) {
+            zone = doubtful;
+            zones.skipDoubtful();
+        }
         return EpochTimes.of(
                 clock.epochSeconds(localSeconds, zone != null ? zone : clock.zone()), nanos);
+    }
+
+    /** A word of the message hardly ever moves a time to the moment at which the line arrives. */
+    private boolean isLive(long localSeconds, ZoneOffset offset) {
+        return Math.abs(clock.epochSeconds(localSeconds, offset) - clock.nowSeconds())
+                <= LIVE_SECONDS_MAX;
     }
 
     /** Distinguishes a year from another number. East of UTC, the next year starts early. */

@@ -45,7 +45,9 @@ final class ZoneAbbreviations {
                     """);
 
     private static final Set<String> WORDS =
-            Set.of("ADT", "ART", "AST", "CAT", "EAT", "MET", "PKT", "SST", "WEST", "WET", "WIT");
+            Set.of(
+                    "ADT", "ART", "AST", "CAT", "EAT", "MET", "PKT", "SAST", "SST", "WEST", "WET",
+                    "WIT");
 
     private static final Map<String, List<RegionalMeaning>> REGIONAL =
             Map.of(

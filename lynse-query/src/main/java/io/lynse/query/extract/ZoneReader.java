@@ -25,10 +25,30 @@ final class ZoneReader {
 
     private final TextCursor in;
     private final ZoneId sender;
+    private @Nullable ZoneOffset doubtful;
+    private int doubtfulEnd;
 
     ZoneReader(TextCursor in, ZoneId sender) {
         this.in = in;
         this.sender = sender;
+    }
+
+    /** Forgets the previous timestamp. */
+    void reset() {
+        doubtful = null;
+    }
+
+    /**
+     * Returns the offset that {@link #read} left to the message, as in {@code +1200 credits} or
+     * {@code SAST scan}, or null. The text alone cannot show that such an offset is a zone.
+     */
+    @Nullable ZoneOffset doubtful() {
+        return doubtful;
+    }
+
+    /** Moves the position past the {@link #doubtful} offset, which is a zone after all. */
+    void skipDoubtful() {
+        in.position = doubtfulEnd;
     }
 
     /** Reads a zone. If none follows, returns null and leaves the position unchanged. */
@@ -59,10 +79,12 @@ final class ZoneReader {
         int hours = in.number(1, 4);
         int minutes = 0;
         boolean accepted;
+        boolean mayBeQuantity = false;
         if (digits == 4) {
             minutes = hours % 100;
             hours /= 100;
             accepted = !spaced || in.atTokenEnd();
+            mayBeQuantity = spaced && hours >= 10 && lowerCaseWordFollows();
         } else if (digits <= 2 && in.peek(0) == ':' && isDigit(in.peek(1))) {
             minutes = in.numberAfter(':', 2, 2);
             // 12:00:00-12:30:00 is a range of times.
@@ -71,20 +93,17 @@ final class ZoneReader {
                     !(sign < 0 && secondsFollow && !isDigit(in.peek(3)))
                             && (digits == 2 || !spaced || sign > 0);
         } else {
+            accepted = digits >= hourDigitsMin && digits <= 2 && in.atTokenEnd();
             // Only a zone has a leading zero, but "-10 items" is a number.
-            accepted =
-                    digits >= hourDigitsMin
-                            && digits <= 2
-                            && in.atTokenEnd()
-                            && !(spaced && hours >= 10 && textFollows(false));
+            mayBeQuantity = spaced && hours >= 10 && textFollows(false);
         }
         boolean inUse =
                 hours <= (sign > 0 ? HOURS_EAST_MAX : HOURS_WEST_MAX)
                         && minutes < 60
                         && minutes % 15 == 0;
-        return accepted && inUse && !in.mismatch
-                ? ZoneOffset.ofTotalSeconds(sign * (hours * 3600 + minutes * 60))
-                : null;
+        if (!accepted || !inUse || in.mismatch) return null;
+        return unlessMessage(
+                ZoneOffset.ofTotalSeconds(sign * (hours * 3600 + minutes * 60)), mayBeQuantity);
     }
 
     /** Reads {@code [Europe/Paris]} or {@code (UTC+8)}. An abbreviation there would be a tag. */
@@ -105,9 +124,18 @@ final class ZoneReader {
             return null;
         String abbreviation = FieldNameCache.get(in.text, in.position, letters);
         in.position += letters;
-        if (!in.atTokenEnd() || (ZoneAbbreviations.isWord(abbreviation) && textFollows(true)))
-            return null;
-        return ZoneAbbreviations.offset(abbreviation, sender);
+        if (!in.atTokenEnd()) return null;
+        return unlessMessage(
+                ZoneAbbreviations.offset(abbreviation, sender),
+                ZoneAbbreviations.isWord(abbreviation) && textFollows(true));
+    }
+
+    private @Nullable ZoneOffset unlessMessage(
+            @Nullable ZoneOffset offset, boolean mayStartMessage) {
+        if (!mayStartMessage || levelFollows()) return offset;
+        doubtful = offset;
+        doubtfulEnd = in.position;
+        return null;
     }
 
     /** Reads the optional offset after {@code UTC} or {@code GMT}. */
@@ -132,6 +160,27 @@ final class ZoneReader {
         var name = new String(in.text, in.position, length, StandardCharsets.US_ASCII);
         in.position += length;
         return REGIONS.contains(name) ? ZoneId.of(name) : null;
+    }
+
+    /** Recognizes a unit or a noun, and not {@code web-1}, {@code user=ann} or {@code app[7]}. */
+    private boolean lowerCaseWordFollows() {
+        if (in.peek(0) != ' ' || !isLetter(in.peek(1)) || isUpperCase(in.peek(1))) return false;
+        int start = in.position++;
+        in.position += in.lettersAhead();
+        boolean isWord = in.atTokenEnd() && in.peek(0) != '[' && in.peek(0) != '@';
+        in.position = start;
+        return isWord;
+    }
+
+    /** Recognizes {@code INFO} and PostgreSQL's {@code LOG:} after the space at the position. */
+    private boolean levelFollows() {
+        int start = in.position++;
+        int letters = in.lettersAhead();
+        boolean isLevel =
+                (letters > 0 && LineHeader.isLevel(in.text, in.position, in.position + letters))
+                        || in.skip("LOG:");
+        in.position = start;
+        return isLevel;
     }
 
     /** Returns whether a space and then a word, or a number that is not a year, follow. */

@@ -178,6 +178,24 @@ class EventTimeTest {
                     10:00 ~ ` CEST`
                     16:00 ~ ` EDT`
                     11:00 ~ ` WEST [311] LOG`
+                    10:00 ~ ` SAST`
+                    10:00 ~ `.000 SAST [123] LOG:  checkpoint starting`
+                    10:00 ~ ` SAST LOG:  checkpoint starting`
+                    10:00 ~ ` SAST INFO started`
+                    10:00 ~ ` +0200 SAST started`
+                    11:00 ~ ` +0100 CET started`
+                    11:00 ~ ` +0100 [info]: started`
+                    00:00 ~ ` +1200`
+                    00:00 ~ `+1200 credits granted`
+                    00:00 ~ ` +12:00 credits granted`
+                    00:00 ~ ` +1200 [info]: started`
+                    00:00 ~ ` +1200 NZST m=+0.01`
+                    00:00 ~ ` +1200 info: started`
+                    00:00 ~ ` +1200 Starting`
+                    00:00 ~ ` +1200 web-1 app[7]: up`
+                    00:00 ~ ` +1200 app.access: {}`
+                    00:00 ~ ` +1200 user=ann`
+                    12:00 ~ ` UTC +1200 credits granted`
                     18:00 ~ ` CST`
                     06:30 ~ ` IST`
                     12:00 ~ ` PM UTC`
@@ -204,6 +222,12 @@ class EventTimeTest {
                 "-12-worker",
                 " GET /",
                 " WEST region",
+                " SAST scan finished",
+                " SAST Scan finished",
+                " SAST 3 findings",
+                " +1200 credits granted",
+                " -1000 points",
+                " +1030 ms.",
                 " EST_ID=4",
                 " ESTABLISHED",
                 " Zone a",
@@ -240,6 +264,23 @@ class EventTimeTest {
                     """)
     void appliesTheZoneOfTheSender(String zone, String expected, String line) {
         assertThat(time(parser(ARRIVAL, zone), line)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2026-03-10T11:59:58Z, 2026-03-10 13:59:58 SAST server started",
+        "2026-03-10T11:59:58Z, 2026-03-10 21:59:58 +1000 server started",
+        "2026-03-10T11:59:58Z, 2026-03-10 11:59:58 SAST scan finished",
+        "2026-03-10T11:59:58Z, 2026-03-10 11:59:58 +1200 credits granted",
+        "2026-03-09T13:59:58Z, 2026-03-09 13:59:58 SAST scan finished",
+        "2026-03-04T09:15:02Z, Wed 2026-03-04 11:15:02 SAST gateway app[7]: up",
+        "2026-03-04T09:15:02Z, Wed Mar  4 11:15:02 SAST 2026 started",
+        "2026-03-04T09:15:02Z, 'Wed, 04 Mar 2026 19:15:02 +1000 delivered'"
+    })
+    void theArrivalOrTheFormatDecidesADoubtfulZone(String expected, String line) {
+        LineParser parser = parser(ARRIVAL, "UTC");
+        assertThat(time(parser, line)).isEqualTo(expected);
+        assertThat(time(parser, "I0310 13:59:58.000000 next")).isEqualTo("2026-03-10T13:59:58Z");
     }
 
     @Test
