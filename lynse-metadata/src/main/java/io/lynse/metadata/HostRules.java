@@ -22,7 +22,8 @@ final class HostRules {
             if (other.nodeId().equals(host.nodeId())) {
                 return conflict(
                         "node %s uses the data directory of node %s, or a copy of it: set"
-                                + " cluster.node_id to %s, or start with an empty data_dir",
+                            + " cluster.node_id to %s, or keep the directory and set data_dir to a"
+                            + " new path",
                         host.name(), other.name(), other.name());
             }
             if (other.uri().equals(host.uri())) {
@@ -53,8 +54,8 @@ final class HostRules {
             if (memberCount(image, known) > 0) {
                 return conflict(
                         "node %s has replicas at %s and cannot move to %s: restore its address with"
-                            + " cluster.advertise, or join with a new cluster.node_id and an empty"
-                            + " data_dir",
+                                + " cluster.advertise, or join with a new cluster.node_id and a new"
+                                + " data_dir, and keep the old directory",
                         host.name(), known.uri(), host.uri());
             }
         }

@@ -89,21 +89,24 @@ final class JoinValidator {
                                 + " has data from running standalone: copy the data into the"
                                 + " cluster with `bin/lynse cluster adopt "
                                 + node
-                                + "`, then restart the node with an empty data directory");
+                                + "`, then restart the node with a new, empty data directory, and"
+                                + " keep the old one");
             }
         } else if (!report.clusterId().equals(image.clusterId())) {
             throw GroupLookup.conflict(
                     node
                             + " belongs to cluster "
                             + report.clusterId()
-                            + ": a new member must start with an empty data directory");
+                            + ": a new member must start with a new, empty data directory. Keep the"
+                            + " present directory, which may hold the last copy of its data");
         } else if (!report.group().equals(group.value())) {
             throw GroupLookup.conflict(
                     node
                             + " belongs to shard group "
                             + report.group()
-                            + " of this cluster: to join another group, it must start with an empty"
-                            + " data directory");
+                            + " of this cluster: to join another group, it must start with a new,"
+                            + " empty data directory. Keep the present directory until its group is"
+                            + " healthy");
         }
     }
 

@@ -227,10 +227,12 @@ final class NodeFaults {
                                     + " address, run lynse cluster move instead";
                     case NOT_JOINED ->
                             "If the node has standalone data that you need, copy it with lynse"
-                                    + " cluster adopt. Then restart the node with an empty data"
-                                    + " directory";
+                                    + " cluster adopt. Then restart the node with a new, empty data"
+                                    + " directory, and keep the old one";
                     case OTHER_CLUSTER, OTHER_GROUP ->
-                            "Restart the node with its own data directory, or with an empty one";
+                            "Restart the node with its own data directory, or with a new, empty"
+                                + " one. Keep the present directory, which may hold the last copy"
+                                + " of its data";
                     case UNKNOWN, HEALTHY, SUSPECT, UNHEALTHY, WRONG_KEY ->
                             throw new IllegalArgumentException(
                                     "not a misconfiguration: " + fault.state());

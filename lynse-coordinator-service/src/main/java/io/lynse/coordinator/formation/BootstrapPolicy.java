@@ -6,6 +6,7 @@ import io.lynse.coordinator.formation.BootstrapDecision.Observe;
 import io.lynse.coordinator.formation.BootstrapDecision.Refuse;
 import io.lynse.coordinator.formation.BootstrapDecision.Start;
 import io.lynse.coordinator.formation.BootstrapDecision.VerifyAddress;
+import io.lynse.coordinator.metadata.MetadataAdvice;
 import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.metadata.ClusterImage;
@@ -35,6 +36,10 @@ import java.util.stream.Stream;
  * seed has responded with the same settings, and no seed belongs to a cluster or is polled by one.
  * The first voters depend only on the sorted seed list and the seeds' roles. Seeds that form
  * concurrently thus create the same Raft group, which accepts only one first image.
+ *
+ * <p>Wiped seeds that start before all other nodes cannot know better, and do form a second
+ * cluster. A registered host therefore trusts its cache over its seeds. See {@link
+ * SecondClusterPolicy}.
  */
 final class BootstrapPolicy {
 
@@ -56,7 +61,8 @@ final class BootstrapPolicy {
                                 + local.statePath()
                                 + " belongs to another cluster, "
                                 + cached.clusterId()
-                                + ". Correct data_dir, or delete the file.");
+                                + ". Correct data_dir. If data_dir is right, move only that file"
+                                + " away.");
             }
             clusterId = cached.clusterId();
             for (HostImage host : topology.hosts().values()) {
@@ -68,7 +74,7 @@ final class BootstrapPolicy {
         Optional<String> conflict = SeedConflicts.duplicateIdentity(local, survey.reports());
         if (conflict.isPresent()) return new Refuse(conflict.get());
 
-        Map<String, List<String>> clusters = otherSeedsByCluster(local, survey);
+        Map<String, List<String>> clusters = seedsByCluster(local, survey);
         if (clusterId == null && clusters.size() > 1) {
             return new Refuse(
                     "The seeds belong to different clusters: "
@@ -94,7 +100,7 @@ final class BootstrapPolicy {
             // One matching seed is enough, because settings change one node at a time.
             List<Optional<String>> differences =
                     survey.reports().entrySet().stream()
-                            .filter(seed -> target.equals(seed.getValue().clusterId()))
+                            .filter(seed -> target.equals(clusterAt(seed.getValue())))
                             .map(
                                     seed ->
                                             SeedConflicts.differentSetting(
@@ -122,7 +128,8 @@ final class BootstrapPolicy {
                             + local.name()
                             + "', but the data directory belongs to node '"
                             + registered.name()
-                            + "'. Restore cluster.node_id, or use an empty data_dir.");
+                            + "'. Restore cluster.node_id, or keep this directory and set data_dir"
+                            + " to a new path.");
         }
         if (NodeAddress.parse(registered.uri()).secure() != local.secure()) {
             return new Refuse(
@@ -134,17 +141,21 @@ final class BootstrapPolicy {
         }
         Optional<String> newUri = changedUri(local, registered, survey);
         if (newUri.isPresent()) return new Refuse(changedAddress(registered, newUri.get()));
-        Map<String, List<String>> clusters = otherSeedsByCluster(local, survey);
+        Map<String, List<String>> clusters = seedsByCluster(local, survey);
         List<String> hostUris = topology.hosts().values().stream().map(HostImage::uri).toList();
         List<String> seedUris = local.seeds().stream().map(local::uriOf).toList();
-        if (!clusters.containsKey(clusterId)) {
-            if (!clusters.isEmpty()) {
-                return foreignDirectory(clusterId, "the seeds belong to " + clusters);
-            }
-            if (seedUris.stream().noneMatch(hostUris::contains)) {
-                return foreignDirectory(
-                        clusterId, "cluster.seeds lists none of its nodes " + hostUris);
-            }
+        // A seed of this cluster may have been wiped or forgotten. Only unrelated seeds show that
+        // the directory is foreign.
+        boolean seedsAreRelated =
+                clusters.containsKey(clusterId)
+                        || seedUris.stream().anyMatch(hostUris::contains)
+                        || local.seeds().stream().anyMatch(topology.seeds()::contains);
+        if (!seedsAreRelated && !survey.reports().isEmpty()) {
+            return foreignDirectory(
+                    clusterId,
+                    clusters.isEmpty()
+                            ? "cluster.seeds lists none of its nodes " + hostUris
+                            : "the seeds belong to " + clusters);
         }
         List<HostImage> seeds =
                 topology.hosts().values().stream()
@@ -186,7 +197,7 @@ final class BootstrapPolicy {
                 + ", but its settings give it the address "
                 + uri
                 + ". Restore the address with cluster.grpc_port and cluster.advertise, or join"
-                + " under a new cluster.node_id with a new data_dir.";
+                + " under a new cluster.node_id with a new data_dir, and keep the old directory.";
     }
 
     /** Returns the ids of the clusters that recently polled the selected seeds. */
@@ -213,8 +224,10 @@ final class BootstrapPolicy {
                             "the running cluster "
                                     + String.join(", ", polling)
                                     + " lists a seed's address, but no seed has that cluster's"
-                                    + " data; add a running meta node of that cluster to"
-                                    + " cluster.seeds"),
+                                    + " data. This node joins when that cluster has a metadata"
+                                    + " quorum, or when cluster.seeds lists one of its running meta"
+                                    + " nodes. If its meta nodes have lost their disks, "
+                                    + MetadataAdvice.RECOVER_FROM_SURVIVORS),
                     null);
         }
         if (!survey.failures().isEmpty()) return new KeepWaiting(unreachableSeeds(survey), null);
@@ -298,7 +311,12 @@ final class BootstrapPolicy {
 
     private static Start join(
             LocalHost local, HostImage self, String clusterId, SeedSurvey survey) {
-        List<NodeAddress> nodes = addresses(local.seeds().stream().map(local::uriOf));
+        Stream<String> voters =
+                survey.reports().values().stream()
+                        .filter(report -> report.pollingClusterId().equals(clusterId))
+                        .flatMap(report -> report.pollingVoters().stream());
+        List<NodeAddress> nodes =
+                addresses(Stream.concat(local.seeds().stream().map(local::uriOf), voters));
         return new Start(
                 new HostLayout.ExistingCluster(self, clusterId, nodes),
                 likelyVoters(seedHosts(local, survey), nodes));
@@ -363,15 +381,25 @@ final class BootstrapPolicy {
         return hosts;
     }
 
-    /** Returns the addresses of the other seeds that belong to a cluster, by cluster id. */
-    private static Map<String, List<String>> otherSeedsByCluster(
-            LocalHost local, SeedSurvey survey) {
+    /** A running cluster that lists a seed's address takes precedence over the seed's own disk. */
+    private static String clusterAt(HostStatus seed) {
+        return seed.pollingVoters().isEmpty() ? seed.clusterId() : seed.pollingClusterId();
+    }
+
+    /**
+     * Returns the addresses of the seeds by cluster id. The local host counts only while it has no
+     * cluster.
+     */
+    private static Map<String, List<String>> seedsByCluster(LocalHost local, SeedSurvey survey) {
         var clusters = new TreeMap<String, List<String>>();
         survey.reports()
                 .forEach(
                         (seed, report) -> {
-                            String clusterId = report.clusterId();
-                            if (!clusterId.isEmpty() && !report.nodeId().equals(local.nodeId())) {
+                            String clusterId = clusterAt(report);
+                            boolean counts =
+                                    !report.nodeId().equals(local.nodeId())
+                                            || report.clusterId().isEmpty();
+                            if (!clusterId.isEmpty() && counts) {
                                 clusters.computeIfAbsent(clusterId, _ -> new ArrayList<>())
                                         .add(seed);
                             }
@@ -397,8 +425,9 @@ final class BootstrapPolicy {
                         + clusterId
                         + ", but "
                         + evidence
-                        + ". Check cluster.seeds. Use a different data_dir only if this node is"
-                        + " meant to join the other cluster.");
+                        + ". Keep this directory, which may hold the last copy of its data, and"
+                        + " list a running node of its cluster in cluster.seeds. Use a different"
+                        + " data_dir only if this node is meant to join the other cluster.");
     }
 
     private static boolean storesData(HostImage host) {

@@ -50,7 +50,8 @@ final class SeedConflicts {
                                 + report.name()
                                 + "' at "
                                 + seed
-                                + ". Start this node with an empty data_dir.");
+                                + ". Set data_dir to a new path. Keep the copy until you know that"
+                                + " the other node has current data.");
             }
         }
         return Optional.empty();

@@ -81,8 +81,8 @@ public record NodeStatus(
                             + report.clusterId()
                             + ", not to "
                             + clusterId
-                            + "; restart it with an empty data directory, or point this coordinator"
-                            + " at that cluster";
+                            + "; point this coordinator at that cluster, or keep the node's data"
+                            + " and restart it with a new, empty data directory";
             return new NodeStatus(member, NodeState.OTHER_CLUSTER, reason, breakerOpen, report, "");
         }
         if (!report.group().isEmpty() && !report.group().equals(group.value())) {

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -209,8 +210,9 @@ final class FormationPolicy {
                         + clusterId
                         + ". Add a current meta node to cluster.seeds; or start the meta nodes with"
                         + " their original data_dir (not a backup: older metadata lacks the"
-                        + " newer replicas); or form a new cluster with an empty data_dir on"
-                        + " every node"
+                        + " newer replicas). If those directories are lost, "
+                        + MetadataAdvice.RECOVER_FROM_SURVIVORS
+                        + ". Form a new cluster only if no node has data left"
                         + RESTORE_HINT);
     }
 
@@ -220,7 +222,13 @@ final class FormationPolicy {
             Map<NodeAddress, @Nullable OwnerState> states) {
         List<NodeAddress> owners = clusters.get(clusterId);
         if (owners != null) {
-            return new FormationDecision.Follow(clusterId, withUnresponsiveOwners(owners, states));
+            List<OwnerState> current =
+                    CommittedOwners.ofNewestGroup(
+                            clusterId, states.values().stream().filter(Objects::nonNull).toList());
+            List<NodeAddress> following =
+                    owners.stream().filter(owner -> current.contains(states.get(owner))).toList();
+            return new FormationDecision.Follow(
+                    clusterId, withUnresponsiveOwners(following, states));
         }
         if (!clusters.isEmpty()) {
             return new FormationDecision.Fail(
@@ -245,8 +253,9 @@ final class FormationPolicy {
                         + " any more: the owners' data was lost. Restore an owner's data directory;"
                         + " or recreate the metadata from this coordinator's cache with "
                         + MetadataRecovery.COMMAND
-                        + "; or create a new"
-                        + " cluster on empty nodes, with a different --cluster-state"
+                        + "; or create a new cluster on other nodes, with a different"
+                        + " --cluster-state. Keep the data directories of the present nodes, which"
+                        + " hold the only copies of the rows"
                         + RESTORE_HINT);
     }
 
@@ -274,8 +283,8 @@ final class FormationPolicy {
                         + " owner's data directory; or recreate the metadata from a coordinator's"
                         + " cache with "
                         + MetadataRecovery.COMMAND
-                        + ";"
-                        + " or create a new cluster on empty nodes");
+                        + "; or create a new cluster on other nodes. Keep the members' data"
+                        + " directories, which hold the only copies of the rows");
     }
 
     /**

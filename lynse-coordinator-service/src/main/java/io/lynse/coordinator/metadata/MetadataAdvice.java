@@ -68,6 +68,11 @@ public enum MetadataAdvice {
                 };
     }
 
+    /** Returns a sentence to append to the advice to start the owners, or an empty string. */
+    String ifOwnersAreLost() {
+        return this == EQUAL_NODES ? ". If their disks are lost, " + RECOVER_FROM_SURVIVORS : "";
+    }
+
     /** Returns the remedy if the only owner has lost its data. */
     String lostOnlyOwner() {
         return switch (this) {

@@ -74,15 +74,15 @@ public final class MetadataRecovery {
      *     which case running it again resumes
      */
     public void recover(ClusterImage cached, Deadline deadline) {
-        // A cache can predate a replica move, and would then lack the members with current data.
+        // One cache can predate a replica move, and would then lack the members with current data.
         if (cached.topology() != null) {
             throw new ConfigException(
                     "cannot recover the metadata of cluster "
                             + cached.clusterId()
-                            + ": recovery from a cache is not supported for a cluster of equal"
-                            + " nodes. Start a quorum of the metadata owners with their original"
-                            + " data directories, not a backup: older metadata lacks the newer"
-                            + " replicas");
+                            + ": --from-cache does not apply to a cluster of equal nodes. Start the"
+                            + " surviving nodes with their original data directories, not a backup,"
+                            + " and run 'lynse metadata recover --config FILE' with the YAML file"
+                            + " of one of them");
         }
         RecoveryPolicy.Plan plan = RecoveryPolicy.decide(cached, wanted, query(cached));
         if (!plan.problems().isEmpty()) {

@@ -38,4 +38,13 @@ final class OwnerCandidates {
         }
         return candidates;
     }
+
+    /** Adds all other hosts, because a recovery can make a host without the META role an owner. */
+    static Set<NodeAddress> withAllHosts(ClusterImage image, Collection<NodeAddress> configured) {
+        var nodes = new LinkedHashSet<>(of(image, configured));
+        Topology topology = image.topology();
+        if (topology != null)
+            topology.hosts().values().forEach(host -> nodes.add(NodeAddress.parse(host.uri())));
+        return nodes;
+    }
 }

@@ -137,8 +137,8 @@ public final class OwnerDiscovery {
                                 corruption
                                         + ". The file shows that a cluster existed, but no"
                                         + " configured node stores its metadata: bring the metadata"
-                                        + " owners back, or delete the file to form a new cluster"
-                                        + " on empty nodes");
+                                        + " owners back. To form a new cluster on other nodes, move"
+                                        + " the file away");
                 case FormationDecision.Form _ when cluster.isNone() -> {
                     if (isStable || deadline.passed()) {
                         throw new ConfigException(
@@ -189,6 +189,15 @@ public final class OwnerDiscovery {
                                                 ? "--metadata-owners"
                                                 : FormationPolicy.nodesSetting(nodes)));
                     }
+                }
+                // A recovery needs the surviving hosts to be running, and gives them new owners.
+                case FormationDecision.Fail(String reason)
+                        when layout != null && knownClusterId != null && !deadline.passed() -> {
+                    if (changed)
+                        log.atError()
+                                .addKeyValue("reason", reason)
+                                .log("no node stores the cluster metadata; waiting");
+                    if (cached != null) return follow(wanted, new ImageFollower(0, cached), cache);
                 }
                 case FormationDecision.Fail(String reason) -> {
                     // Fail only after two identical decisions, because another coordinator may have

@@ -12,6 +12,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -170,7 +172,9 @@ public final class OwnerSupervisor implements AutoCloseable {
         try {
             // Read before polling, so that an observation is never acted on in a later lease epoch.
             Optional<LeaseEpoch> lease = heldLease.get();
-            OwnerChange change = poll().finding().change();
+            PollResult result = poll();
+            if (lease.isPresent()) fenceSupersededOwners(result);
+            OwnerChange change = result.finding().change();
             if (change == null || lease.isEmpty()) return;
             log.atWarn()
                     .addKeyValue("owners", change.expected())
@@ -180,6 +184,42 @@ public final class OwnerSupervisor implements AutoCloseable {
             poll();
         } finally {
             changeLock.unlock();
+        }
+    }
+
+    /**
+     * Makes each host leave a Raft group that a recovery has replaced, so that returning voters
+     * cannot form a second quorum. The host's log decides, because a voter without a quorum may not
+     * have applied it.
+     */
+    private void fenceSupersededOwners(PollResult result) {
+        ClusterImage cluster = image.get();
+        CommittedOwners current = result.current();
+        if (cluster.topology() == null
+                || current == null
+                || !OwnerRepairPolicy.hasHealthyMajority(current, result.states())) return;
+        for (NodeAddress node : nodes(cluster)) {
+            OwnerState state = result.states().get(node.grpcAddress());
+            UUID group = state == null ? null : state.group();
+            if (state == null
+                    || group == null
+                    || group.equals(current.group())
+                    || !cluster.clusterId().equals(state.memberOf())) continue;
+            try {
+                OwnerClient owner = clients.apply(node);
+                // Release 0.2.0 would take the request to leave for a request to join.
+                if (owner.formatLevel(Deadline.after(CALL_TIMEOUT)) < FormatLevel.CLUSTER_SETTINGS)
+                    continue;
+                ClusterImage logged = owner.readLogged(Deadline.after(CALL_TIMEOUT)).image();
+                if (logged != null && current.supersedes(logged, result.states().values())) {
+                    owner.leave(group, Deadline.after(CALL_TIMEOUT));
+                }
+            } catch (LynseException failed) {
+                log.atWarn()
+                        .addKeyValue("node", node)
+                        .addKeyValue("reason", failed.error().message())
+                        .log("failed to fence a superseded metadata owner; will retry");
+            }
         }
     }
 
@@ -274,9 +314,10 @@ public final class OwnerSupervisor implements AutoCloseable {
      * replaced.
      */
     private Set<NodeAddress> nodes(ClusterImage cluster) {
-        Set<NodeAddress> candidates = candidates(cluster);
+        if (cluster.topology() == null) return candidates(cluster);
+        Set<NodeAddress> candidates = OwnerCandidates.withAllHosts(cluster, List.of());
         CommittedOwners committed = lastCommitted;
-        if (cluster.topology() == null || committed == null) return candidates;
+        if (committed == null) return candidates;
         boolean secure = candidates.stream().anyMatch(NodeAddress::secure);
         var nodes = new LinkedHashSet<>(candidates);
         committed.owners().forEach(owner -> nodes.add(NodeAddress.ofHost(owner.address(), secure)));

@@ -87,9 +87,11 @@ public record QuorumHealth(
             String clusterId,
             @Nullable NodeAddress followed) {
         Optional<OwnerState> newest =
-                survey.states().values().stream()
-                        .filter(Objects::nonNull)
-                        .filter(state -> clusterId.equals(state.clusterId()) && state.isOwner())
+                CommittedOwners.ofNewestGroup(
+                                clusterId,
+                                survey.states().values().stream().filter(Objects::nonNull).toList())
+                        .stream()
+                        .filter(OwnerState::isOwner)
                         .max(
                                 Comparator.comparingLong(OwnerState::term)
                                         .thenComparingLong(OwnerState::applied));
@@ -259,6 +261,7 @@ public record QuorumHealth(
                 + " owners are running and can reach each other"
                 + (hasLostMajority()
                         ? ". " + MetadataAdvice.of(addresses()).lostQuorum()
-                        : ": start the missing owners");
+                        : ": start the missing owners"
+                                + MetadataAdvice.of(addresses()).ifOwnersAreLost());
     }
 }

@@ -117,7 +117,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
      * and the configuration may list none.
      */
     private Set<NodeAddress> nodes() {
-        return OwnerCandidates.of(image(), nodes);
+        return OwnerCandidates.withAllHosts(image(), nodes);
     }
 
     @Override

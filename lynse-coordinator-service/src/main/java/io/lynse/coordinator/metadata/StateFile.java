@@ -116,6 +116,20 @@ public final class StateFile implements AutoCloseable {
      * @throws ConfigException on an I/O error, or if a newer release wrote the file
      */
     public Content read() {
+        return read(path);
+    }
+
+    /**
+     * Returns the image in a file that another process may hold, or empty if the file is missing or
+     * corrupt.
+     */
+    public static Optional<ClusterImage> peek(Path path) {
+        return read(path) instanceof Content.Image(ClusterImage image)
+                ? Optional.of(image)
+                : Optional.empty();
+    }
+
+    private static Content read(Path path) {
         if (!Files.exists(path)) return new Content.Missing();
         try {
             JsonNode document = JSON.readTree(Files.readAllBytes(path));

@@ -200,7 +200,8 @@ final class GroupRestore {
         fail(
                 "no empty member of shard group "
                         + id
-                        + " responds; start a member with an empty data directory, or "
+                        + " responds; move a member's data directory away and start it with an"
+                        + " empty data directory, or "
                         + (topology == null ? "add one with add-replica" : "start another node"));
     }
 

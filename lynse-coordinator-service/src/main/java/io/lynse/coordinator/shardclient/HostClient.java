@@ -6,8 +6,10 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.wire.HostWire;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.wire.v1.DescribeHostRequest;
@@ -16,7 +18,10 @@ import io.lynse.wire.v1.HostReport;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** A client for the service that a host provides about itself. Thread-safe. */
 public final class HostClient {
@@ -54,13 +59,44 @@ public final class HostClient {
                 DescribeHostRequest.newBuilder().setPollingClusterId(clusterId).build(), deadline);
     }
 
+    /**
+     * Polls a registered host, and sends the voters' URIs, with which a wiped seed finds its
+     * cluster.
+     */
+    public HostStatus announce(String clusterId, List<String> voters, Deadline deadline) {
+        return call(
+                DescribeHostRequest.newBuilder()
+                        .setPollingClusterId(clusterId)
+                        .addAllPollingVoters(voters)
+                        .build(),
+                deadline);
+    }
+
+    /**
+     * Returns the image in the host's metadata cache, or empty if the host has no readable cache.
+     */
+    public Optional<ClusterImage> cachedImage(Deadline deadline) {
+        return call(
+                DescribeHostRequest.newBuilder().setWithCachedImage(true).build(),
+                deadline,
+                report ->
+                        Optional.of(report.getCachedImage())
+                                .filter(bytes -> !bytes.isEmpty())
+                                .map(ImageWire::fromBytes));
+    }
+
     private HostStatus call(DescribeHostRequest request, Deadline deadline) {
+        return call(request, deadline, HostClient::status);
+    }
+
+    private <T> T call(
+            DescribeHostRequest request, Deadline deadline, Function<HostReport, T> decode) {
         // Reconnect to a restarted host immediately, instead of waiting for gRPC's backoff.
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }
         try {
-            return status(
+            return decode.apply(
                     HostGrpc.newBlockingV2Stub(channel)
                             .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
                             .describe(request));
@@ -96,6 +132,7 @@ public final class HostClient {
                 report.hasDisk() ? HostWire.disk(report.getDisk()) : null,
                 report.getHeapUsedBytes(),
                 report.getCpuLoad(),
-                report.getPollingClusterId());
+                report.getPollingClusterId(),
+                report.getPollingVotersList());
     }
 }

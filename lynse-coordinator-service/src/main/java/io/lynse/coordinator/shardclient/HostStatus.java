@@ -25,6 +25,8 @@ import java.util.Set;
  * @param callerAddress the caller's IP address as the host sees it
  * @param disk null if the host does not report it
  * @param pollingClusterId the cluster that polled the host recently, or empty if none did
+ * @param pollingVoters the URIs of that cluster's voters; empty unless it is another cluster than
+ *     the host's, and has a quorum
  */
 public record HostStatus(
         String name,
@@ -45,12 +47,14 @@ public record HostStatus(
         @Nullable HostDisk disk,
         long heapUsedBytes,
         double cpuLoad,
-        String pollingClusterId) {
+        String pollingClusterId,
+        List<String> pollingVoters) {
 
     public HostStatus {
         seeds = List.copyOf(seeds);
         roles = Set.copyOf(roles);
         members = List.copyOf(members);
+        pollingVoters = List.copyOf(pollingVoters);
         applicants = List.copyOf(applicants);
     }
 }

@@ -174,6 +174,12 @@ public final class OwnerClient {
                 () -> toReadResult(stubWith(deadline).read(ReadImageRequest.getDefaultInstance())));
     }
 
+    /** Reads the image at the end of the node's own log, which may be stale or uncommitted. */
+    public ReadResult readLogged(Deadline deadline) {
+        var request = ReadImageRequest.newBuilder().setStale(true).setLogged(true).build();
+        return call(CallErrors.Kind.READ, () -> toReadResult(stubWith(deadline).read(request)));
+    }
+
     private static ReadResult toReadResult(ReadImageReply reply) {
         return new ReadResult(
                 reply.getPosition(), reply.hasImage() ? ImageWire.image(reply.getImage()) : null);
@@ -250,6 +256,16 @@ public final class OwnerClient {
                         .addAllOwners(owners.stream().map(OwnerClient::message).toList())
                         .build();
         return call(CallErrors.Kind.WRITE, () -> state(stubWith(deadline).join(request)));
+    }
+
+    /**
+     * Makes the node leave a Raft group that a recovery has replaced. The node keeps the group's
+     * files.
+     */
+    public void leave(UUID group, Deadline deadline) {
+        var request =
+                JoinOwnersRequest.newBuilder().setGroupId(group.toString()).setLeave(true).build();
+        call(CallErrors.Kind.WRITE, () -> stubWith(deadline).join(request));
     }
 
     /**

@@ -110,6 +110,31 @@ class BootstrapPolicyTest {
                             "one",
                             "d:9400"),
                     arguments(
+                            "a wiped seed has formed a second cluster",
+                            restart(host("d").seeds("a"), host("a").in("two")),
+                            "one",
+                            "d:9400"),
+                    arguments(
+                            "the last seed was forgotten",
+                            restart(host("d").seeds("x")),
+                            "one",
+                            "d:9400"),
+                    arguments(
+                            "a wiped sole seed joins the quorum that polls it",
+                            decide(
+                                    host("a").seeds("a"),
+                                    host("a").seeds("a").polledByQuorum("one", "d")),
+                            "one",
+                            "a:9400"),
+                    arguments(
+                            "a new node passes over a seed's second cluster",
+                            dialled(
+                                    D,
+                                    D_BY_IP,
+                                    host("a").in("two").polledByQuorum("one", "e").reaching("d")),
+                            "one",
+                            D_BY_IP),
+                    arguments(
                             "a restart among wiped seeds never forms",
                             restart(A, A, B, C),
                             "one",
@@ -174,7 +199,7 @@ class BootstrapPolicyTest {
                             "data_dir"),
                     arguments(
                             "a foreign directory with a cache",
-                            restart(D, host("a").in("two")),
+                            restart(host("d").seeds("x"), host("x").in("two")),
                             "different data_dir only if"),
                     arguments(
                             "a foreign directory among new seeds",
@@ -302,6 +327,18 @@ class BootstrapPolicyTest {
     void newSeedsObserveBeforeTheyForm() {
         var early = new SeedSurvey(survey(A, null, A, B, C).reports(), Map.of(), null, false);
         assertThat(BootstrapPolicy.decide(A.local(), null, early)).isEqualTo(new Observe());
+    }
+
+    @Test
+    void aJoiningNodeAlsoQueriesTheVotersThatPollItsSeed() {
+        var start =
+                (Start)
+                        dialled(
+                                host("d").seeds("a"),
+                                D_BY_IP,
+                                host("a").in("two").polledByQuorum("one", "e").reaching("d"));
+
+        assertThat(start.layout().nodes()).extracting(NodeAddress::host).containsExactly("a", "e");
     }
 
     @Test

@@ -31,6 +31,7 @@ final class FakeSeed {
     private @Nullable String advertise;
     private String callerAddress = "10.0.0.4";
     private String pollingClusterId = "";
+    private List<String> pollingVoters = List.of();
     private int grpcPort = 9400;
 
     private FakeSeed(String host) {
@@ -103,6 +104,11 @@ final class FakeSeed {
         return this;
     }
 
+    FakeSeed polledByQuorum(String cluster, String voter) {
+        pollingVoters = List.of("grpc://" + voter + ":9400");
+        return polledBy(cluster);
+    }
+
     FakeSeed listeningOn(int port) {
         grpcPort = port;
         return this;
@@ -148,6 +154,7 @@ final class FakeSeed {
                 null,
                 0,
                 0,
-                pollingClusterId);
+                pollingClusterId,
+                pollingVoters);
     }
 }

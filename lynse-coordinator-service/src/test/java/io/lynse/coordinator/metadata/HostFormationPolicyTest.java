@@ -79,7 +79,8 @@ class HostFormationPolicyTest {
                                                                         "cluster.seeds",
                                                                         "--restore-from-bucket")
                                                                 .doesNotContainPattern(
-                                                                        "--(?!restore-from-)")));
+                                                                        "--(?!restore-from-|config"
+                                                                                + " )")));
     }
 
     @Test

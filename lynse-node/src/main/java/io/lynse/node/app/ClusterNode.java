@@ -6,8 +6,10 @@ import io.lynse.coordinator.app.StartupInterrupter;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.formation.HostBootstrap;
 import io.lynse.coordinator.formation.LocalHost;
+import io.lynse.coordinator.formation.SecondClusterMonitor;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
@@ -35,6 +37,7 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
@@ -56,6 +59,11 @@ class ClusterNode {
 
     /** Nodes start in any order, so only SIGTERM ends the wait for the seeds. */
     private static final Duration UNLIMITED = Duration.ofDays(3650);
+
+    /** This text appears on an unauthenticated route, so only the log names the clusters. */
+    private static final String SECOND_CLUSTER =
+            "belongs to a second cluster, while another running cluster lists its address; keep its"
+                    + " data_dir, and see its log for how to merge the data";
 
     @Bean
     ReplicaHost replicaHost(
@@ -91,6 +99,7 @@ class ClusterNode {
 
     @Bean
     HostBootstrap.Result bootstrap(ClusterNodeSettings node, ReplicaHost host, Tls tls) {
+        host.offerCache(() -> StateFile.peek(node.statePath()));
         ClusterBlock cluster = node.cluster();
         var local =
                 new LocalHost(
@@ -139,6 +148,23 @@ class ClusterNode {
                 });
     }
 
+    /** Depends on the members, so that it closes after the HTTP server and can still probe them. */
+    @Bean(initMethod = "start")
+    @DependsOn("memberReconciler")
+    SecondClusterMonitor secondClusterMonitor(
+            HostBootstrap.Result bootstrap, MetadataAuthority authority, ShardClients shards) {
+        return new SecondClusterMonitor(bootstrap.self(), authority, shards);
+    }
+
+    /** Runs after the API key check, because the rejection names both clusters. */
+    @Bean
+    FilterRegistrationBean<SecondClusterFilter> secondClusterFilter(SecondClusterMonitor monitor) {
+        var registration = new FilterRegistrationBean<>(new SecondClusterFilter(monitor::conflict));
+        registration.setOrder(HttpApi.FILTERS_END - 1);
+        registration.addUrlPatterns("/*");
+        return registration;
+    }
+
     /** Delays the lease and the monitors, which depend on it, until this host's members exist. */
     @Bean
     static BeanFactoryPostProcessor leaseAfterMembers() {
@@ -153,12 +179,15 @@ class ClusterNode {
             HostBootstrap.Result bootstrap,
             MetadataAuthority authority,
             MemberReconciler members,
+            SecondClusterMonitor secondCluster,
             ReplicaHost host) {
         return new ClusterNodeInfo(
                 coordinator,
                 bootstrap.self(),
                 authority::image,
-                members::notReadyReason,
+                () ->
+                        members.notReadyReason()
+                                .or(() -> secondCluster.conflict().map(_ -> SECOND_CLUSTER)),
                 host::deletionsSuspended,
                 host::hasOwnerFailed);
     }

@@ -1,7 +1,6 @@
 package io.lynse.node.app;
 
 import io.lynse.coordinator.app.CoordinatorStartupFailure;
-import io.lynse.coordinator.config.MetadataRollbackException;
 import io.lynse.http.app.Env;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
@@ -14,10 +13,8 @@ import io.lynse.node.config.Protection;
 import io.lynse.shard.app.ShardMain;
 import io.lynse.shard.app.VectorApi;
 import io.lynse.shard.host.HostException;
-import io.lynse.shard.host.ReplicaHost;
 
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 
@@ -90,6 +87,9 @@ public final class ServerMain implements Callable<Integer> {
     static int run(List<String> args, Map<String, String> environment) {
         if (!args.isEmpty() && args.getFirst().equals("backup")) {
             return OfflineBackupCommand.run(args.subList(1, args.size()), environment);
+        }
+        if (args.size() >= 2 && args.subList(0, 2).equals(List.of("metadata", "recover"))) {
+            return NodeRecoverCommand.run(args.subList(2, args.size()), environment);
         }
         var main = new ServerMain();
         return ServeCommand.run(
@@ -211,30 +211,12 @@ public final class ServerMain implements Callable<Integer> {
         System.out.printf(
                 "Starting Lynse node %s on %s:%d (cluster port: %d, data: %s)%n",
                 block.nodeId(), serve.host(), serve.port(), block.grpcPort(), serve.dataDir());
-        SpringApplication application =
-                serve.clusterApplication(
-                        ClusterNode.class,
-                        Map.of("spring.lifecycle.timeout-per-shutdown-phase", "10s"));
-        application.addInitializers(
-                context ->
-                        context.getBeanFactory()
-                                .registerSingleton("clusterNodeSettings", settings));
-        try {
-            application.run();
-        } catch (RuntimeException failed) {
-            keepMembersAfterRollback(failed);
-            throw failed;
-        }
+        Map<String, Object> properties =
+                Map.of("spring.lifecycle.timeout-per-shutdown-phase", "10s");
+        new ClusterNodeRunner(
+                        settings, () -> serve.clusterApplication(ClusterNode.class, properties))
+                .start();
         return 0;
-    }
-
-    /** A later start can succeed, once the restored metadata has passed the cached version. */
-    private void keepMembersAfterRollback(RuntimeException failed) {
-        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-            if (cause instanceof MetadataRollbackException rollback) {
-                ReplicaHost.suspendDeletions(serve.dataDir(), rollback.getMessage());
-            }
-        }
     }
 
     /**

@@ -8,6 +8,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
 import io.lynse.wire.v1.HostGrpc;
@@ -60,6 +61,7 @@ public final class HostServer implements AutoCloseable {
     /**
      * Creates a server that is not listening yet.
      *
+     * @param cache reads the coordinator's metadata cache
      * @param members returns the endpoint of a member, or empty if the member is not running
      */
     public HostServer(
@@ -68,10 +70,11 @@ public final class HostServer implements AutoCloseable {
             MetadataOwner owner,
             Supplier<HostDescription> description,
             Supplier<Optional<String>> clusterId,
+            Supplier<Optional<ClusterImage>> cache,
             Function<String, Optional<MemberEndpoint>> members) {
         owners =
                 new OwnerService(owner, () -> clusterId.get().orElse(null), credentials.channels());
-        var host = new HostService(description, clusterId, credentials.channels());
+        var host = new HostService(description, clusterId, cache, credentials.channels());
         var router = new MemberRouter(members);
         var key = new ApiKeyInterceptor(credentials.keys());
         server =

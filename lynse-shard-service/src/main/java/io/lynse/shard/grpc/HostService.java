@@ -1,5 +1,7 @@
 package io.lynse.shard.grpc;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -12,7 +14,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.HostWire;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
@@ -23,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -44,19 +49,34 @@ final class HostService extends HostGrpc.HostImplBase {
     /** Blocked dials leave two threads for liveness polls. */
     private static final int DIALS_MAX = THREADS - 2;
 
-    private record ClusterPoll(String clusterId, long atNanos) {}
+    private record ClusterPoll(String clusterId, List<String> voters, long atNanos) {
+        static final ClusterPoll NONE = new ClusterPoll("", List.of(), 0);
+
+        boolean isRecent() {
+            return !clusterId.isEmpty() && System.nanoTime() - atNanos < POLL_EXPIRY.toNanos();
+        }
+    }
 
     private final Supplier<HostDescription> description;
     private final Supplier<Optional<String>> clusterId;
+    private final Supplier<Optional<ClusterImage>> cache;
     private final Function<String, ManagedChannel> connect;
     private final RecentApplicants applicants = new RecentApplicants();
     private final Semaphore dialPermits = new Semaphore(DIALS_MAX);
-    private volatile ClusterPoll lastPoll = new ClusterPoll("", System.nanoTime());
+    private volatile ClusterPoll lastPoll = ClusterPoll.NONE;
+
+    /**
+     * The last poll by the Raft leader of another cluster. The own cluster's polls must not hide
+     * it.
+     */
+    private volatile ClusterPoll lastForeignPoll = ClusterPoll.NONE;
 
     HostService(
             Supplier<HostDescription> description,
             Supplier<Optional<String>> clusterId,
+            Supplier<Optional<ClusterImage>> cache,
             Function<String, ManagedChannel> connect) {
+        this.cache = cache;
         this.description = description;
         this.clusterId = clusterId;
         this.connect = connect;
@@ -74,9 +94,8 @@ final class HostService extends HostGrpc.HostImplBase {
                     Replies.decode("applicant", () -> HostWire.host(request.getApplicant())),
                     System.nanoTime());
         }
-        if (!request.getPollingClusterId().isEmpty()) {
-            lastPoll = new ClusterPoll(request.getPollingClusterId(), System.nanoTime());
-        }
+        if (!request.getPollingClusterId().isEmpty()) recordPoll(request);
+        ClusterPoll poll = recentPoll();
         HostDescription self = description.get();
         var report = HostReport.newBuilder();
         if (self.disk() != null) report.setDisk(HostWire.disk(self.disk()));
@@ -98,13 +117,35 @@ final class HostService extends HostGrpc.HostImplBase {
                 .setDiskFreeBytes(self.diskFreeBytes())
                 .setHeapUsedBytes(self.heapUsedBytes())
                 .setCpuLoad(self.cpuLoad())
-                .setPollingClusterId(pollingClusterId())
+                .setPollingClusterId(poll.clusterId())
+                .addAllPollingVoters(poll.voters())
+                .setCachedImage(request.getWithCachedImage() ? cachedImage() : ByteString.EMPTY)
                 .build();
     }
 
-    private String pollingClusterId() {
-        ClusterPoll poll = lastPoll;
-        return System.nanoTime() - poll.atNanos() < POLL_EXPIRY.toNanos() ? poll.clusterId() : "";
+    private void recordPoll(DescribeHostRequest request) {
+        String polling = request.getPollingClusterId();
+        long now = System.nanoTime();
+        lastPoll = new ClusterPoll(polling, List.of(), now);
+        if (request.getPollingVotersCount() > 0 && isForeign(polling)) {
+            lastForeignPoll =
+                    new ClusterPoll(polling, List.copyOf(request.getPollingVotersList()), now);
+        }
+    }
+
+    private ClusterPoll recentPoll() {
+        ClusterPoll foreign = lastForeignPoll;
+        if (foreign.isRecent() && isForeign(foreign.clusterId())) return foreign;
+        ClusterPoll any = lastPoll;
+        return any.isRecent() ? any : ClusterPoll.NONE;
+    }
+
+    private boolean isForeign(String polling) {
+        return !clusterId.get().equals(Optional.of(polling));
+    }
+
+    private ByteString cachedImage() {
+        return cache.get().map(ImageWire::toBytes).orElse(ByteString.EMPTY);
     }
 
     /** Returns the node id of the host at the address, or an empty string if the call fails. */

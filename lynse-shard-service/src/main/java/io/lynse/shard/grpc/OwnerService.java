@@ -141,7 +141,10 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
                 call,
                 () ->
                         request.getStale()
-                                ? CompletableFuture.completedFuture(owner.readLocal())
+                                ? CompletableFuture.completedFuture(
+                                        request.getLogged()
+                                                ? owner.readLogged()
+                                                : owner.readLocal())
                                 : owner.read(),
                 image -> complete(call, image));
     }
@@ -151,11 +154,13 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         var call = Replies.toleratingCancel(reply);
         Replies.respond(
                 call,
-                () ->
-                        owner.join(
-                                Replies.decode(
-                                        "group_id", () -> UUID.fromString(request.getGroupId())),
-                                request.getOwnersList()));
+                () -> {
+                    UUID group =
+                            Replies.decode("group_id", () -> UUID.fromString(request.getGroupId()));
+                    return request.getLeave()
+                            ? owner.leave(group)
+                            : owner.join(group, request.getOwnersList());
+                });
     }
 
     @Override

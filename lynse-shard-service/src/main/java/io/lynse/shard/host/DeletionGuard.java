@@ -67,6 +67,19 @@ final class DeletionGuard {
         return !older && !isSuspended();
     }
 
+    /**
+     * Suspends deletions if the metadata was recovered since the last image. Call this before
+     * {@link #observe}, for an image that lacks a hosted member. A recovery drops the members that
+     * it cannot reach, and they may have writes that the survivors lack.
+     */
+    synchronized void suspendAfterRecovery(KnownPlacement next) {
+        if (known != null && known.precedesRecovery(next)) {
+            suspend(
+                    "the cluster metadata was recovered without some of this node's members, which"
+                            + " may have writes that the cluster lacks");
+        }
+    }
+
     synchronized void suspend(String reason) {
         if (isSuspended()) return;
         logSuspension(reason);

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  *   host                      see {@link HostIdentity}
  *   placement, keep-members   see {@link DeletionGuard}
  *   metadata/                 the Raft log and snapshots
+ *   metadata.superseded/      Raft groups that a recovery has replaced
+ *   left-cluster-N/           the files of an empty second cluster that this host has left
  *   members/MEMBER/           the data directory of one member
  *   members/MEMBER.deleted/   a member whose deletion has not finished
  * </pre>
@@ -97,13 +99,35 @@ public final class HostDirectory implements AutoCloseable {
                                 + name
                                 + "'; set cluster.node_id to '"
                                 + identity.name()
-                                + "', or specify an empty data_dir");
+                                + "', or keep this directory and set data_dir to a new path");
             }
             AtomicFile.makePrivateDirectory(directory.resolve(MEMBERS));
             return new HostDirectory(directory, identity);
         } catch (IOException | RuntimeException failure) {
             directory.close();
             throw failure;
+        }
+    }
+
+    /**
+     * Makes the directory of a stopped host ready to join another cluster. Nothing is deleted. The
+     * cache moves last: after a crash, the host restarts in its old cluster and leaves it again.
+     *
+     * @param cache the coordinator's metadata cache
+     * @return the subdirectory with the files of the old cluster
+     */
+    public static Path leaveCluster(Path path, String name, Path cache) throws IOException {
+        try (DataDirectory directory = DataDirectory.open(path)) {
+            Path kept = Files.createTempDirectory(directory.path(), "left-cluster-");
+            for (String entry : List.of(MEMBERS, METADATA, "placement", "keep-members")) {
+                if (Files.exists(directory.resolve(entry)))
+                    Files.move(directory.resolve(entry), kept.resolve(entry));
+            }
+            AtomicFile.write(directory.resolve(IDENTITY), new HostIdentity(name, null).encode());
+            if (Files.exists(cache)) Files.move(cache, kept.resolve(cache.getFileName()));
+            AtomicFile.syncDirectory(kept);
+            AtomicFile.syncDirectory(directory.path());
+            return kept;
         }
     }
 
@@ -123,7 +147,8 @@ public final class HostDirectory implements AutoCloseable {
                         + " is "
                         + state
                         + ", so the cluster of this data is unknown. Restore the file, or move the"
-                        + " data directory away and let the other nodes rebuild this node");
+                        + " data directory away and let the other nodes rebuild this node. Keep the"
+                        + " directory until lynse status is healthy");
     }
 
     private static HostIdentity initialize(DataDirectory directory, String name) {
@@ -133,9 +158,9 @@ public final class HostDirectory implements AutoCloseable {
             throw new HostException(
                     "the data directory "
                             + directory.path()
-                            + " holds the data of a 'lynse serve' node; specify an empty data_dir."
-                            + " To copy its collections into the cluster, use 'lynse cluster"
-                            + " adopt'");
+                            + " holds the data of a 'lynse serve' node; keep it, and set data_dir"
+                            + " to a new path. To copy its collections into the cluster, use 'lynse"
+                            + " cluster adopt'");
         }
         var identity = new HostIdentity(name, null);
         AtomicFile.write(file, identity.encode());

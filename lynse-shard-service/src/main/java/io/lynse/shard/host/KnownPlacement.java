@@ -28,6 +28,9 @@ import java.util.zip.CRC32C;
  */
 public record KnownPlacement(long metaEpoch, long nextSerial, Set<String> members) {
 
+    /** Half of the distance by which {@link ClusterImage#recovered} advances the serial counter. */
+    private static final long RECOVERY_JUMP_MIN = 500_000;
+
     private static final int HEADER_LINES = 3;
     private static final int CHECKSUM_LINE_BYTES = 9;
 
@@ -53,6 +56,11 @@ public record KnownPlacement(long metaEpoch, long nextSerial, Set<String> member
     public boolean contradicts(KnownPlacement other) {
         if (metaEpoch == other.metaEpoch) return !hasSameMembers(other);
         return metaEpoch < other.metaEpoch ? !canPrecede(other) : !other.canPrecede(this);
+    }
+
+    /** Returns whether the metadata was recovered between this placement and a later one. */
+    boolean precedesRecovery(KnownPlacement later) {
+        return later.nextSerial - nextSerial >= RECOVERY_JUMP_MIN;
     }
 
     boolean hasSameMembers(KnownPlacement other) {

@@ -55,6 +55,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     private final DeletionGuard deletions;
     private final HostServer server;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile Supplier<Optional<ClusterImage>> cache = Optional::empty;
     private volatile boolean stopping;
     private long reconciledEpoch;
 
@@ -80,6 +81,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                         owner,
                         this::describe,
                         directory::clusterId,
+                        () -> cache.get(),
                         members::endpoint);
     }
 
@@ -226,6 +228,11 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         return directory.clusterId();
     }
 
+    /** Lets a recovery on another host read the metadata cache of this host's coordinator. */
+    public void offerCache(Supplier<Optional<ClusterImage>> reader) {
+        cache = reader;
+    }
+
     /** Returns the bound gRPC port. */
     public int port() {
         return server.port();
@@ -265,14 +272,17 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                             + ownCluster
                             + ", but the seeds belong to cluster "
                             + image.clusterId()
-                            + "; check cluster.seeds. Use a different data_dir only if this node is"
+                            + "; check cluster.seeds. Keep this directory, which may hold the last"
+                            + " copy of its data. Use a different data_dir only if this node is"
                             + " meant to join the other cluster");
         }
         // An older image could bring back a deleted member.
         if (image.metaEpoch() < reconciledEpoch) return List.of();
         reconciledEpoch = image.metaEpoch();
         var changes = MemberChanges.decide(image, topology, settings.name(), members.names());
-        if (deletions.observe(KnownPlacement.of(image, topology))) {
+        KnownPlacement placement = KnownPlacement.of(image, topology);
+        if (!changes.delete().isEmpty()) deletions.suspendAfterRecovery(placement);
+        if (deletions.observe(placement)) {
             changes.delete().forEach(members::delete);
         }
         changes.create().forEach(members::open);

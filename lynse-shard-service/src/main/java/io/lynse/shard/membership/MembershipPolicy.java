@@ -82,7 +82,8 @@ public final class MembershipPolicy {
                     "this node has standalone data that is unknown to cluster "
                             + view.clusterId()
                             + "; import it with `bin/lynse cluster adopt`, then restart the node on"
-                            + " an empty data directory to make it a member");
+                            + " a new, empty data directory to make it a member. Keep the old"
+                            + " directory");
         }
         if (assignment != null) {
             String mismatch = mismatch(state.self(), assignment, view, uri);

@@ -16,6 +16,7 @@ import io.lynse.shard.metadata.raft.CommitNotifier;
 import io.lynse.shard.metadata.raft.OwnerChannels;
 import io.lynse.shard.metadata.raft.RaftInbound;
 import io.lynse.shard.metadata.raft.SharedPortRpc;
+import io.lynse.storage.directory.AtomicFile;
 import io.lynse.wire.v1.MissesLeaderReply;
 import io.lynse.wire.v1.MissesLeaderRequest;
 import io.lynse.wire.v1.Owner;
@@ -46,7 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +74,7 @@ public final class MetadataOwner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MetadataOwner.class);
     private static final int RETAINED_CHANGES = 4096;
 
+    private final Path directory;
     private final RaftServer raft;
     private final RaftInbound inbound;
     private final ImageHistory history;
@@ -86,11 +90,13 @@ public final class MetadataOwner implements AutoCloseable {
     private final ShutdownOrder shutdownOrder;
 
     private MetadataOwner(
+            Path directory,
             RaftServer raft,
             SharedPortRpc.Link link,
             ImageHistory history,
             PendingProposals pendingProposals,
             Function<String, ManagedChannel> connect) {
+        this.directory = directory;
         this.raft = raft;
         this.inbound = link.inbound();
         this.history = history;
@@ -145,7 +151,7 @@ public final class MetadataOwner implements AutoCloseable {
                         .setParameters(link.asParameters())
                         .build();
         raft.start();
-        var owner = new MetadataOwner(raft, link, history, pendingProposals, connect);
+        var owner = new MetadataOwner(directory, raft, link, history, pendingProposals, connect);
         owner.group()
                 .ifPresent(
                         group ->
@@ -358,6 +364,21 @@ public final class MetadataOwner implements AutoCloseable {
         return MetadataStateMachine.readReply(history.current());
     }
 
+    /**
+     * Returns the image at the end of the local log, for a recovery. It has no image if this node
+     * has no group.
+     */
+    public ReadImageReply readLogged() {
+        if (group().isEmpty()) return ReadImageReply.getDefaultInstance();
+        if (describe().getClosed()) return readLocal();
+        try {
+            return MetadataStateMachine.readReply(
+                    LogReplay.after(history.current(), division().getRaftLog()));
+        } catch (IOException | IllegalStateException unreadable) {
+            throw unavailable("cannot read the Raft log: " + unreadable);
+        }
+    }
+
     private RaftClientRequest.Builder request(RaftClientRequest.Type type) {
         return RaftClientRequest.newBuilder()
                 .setServerId(raft.getId())
@@ -548,6 +569,34 @@ public final class MetadataOwner implements AutoCloseable {
                         lostPeers
                                 ? "restored the list of metadata owners on this node"
                                 : "waiting to be added as a metadata owner again");
+        return describe();
+    }
+
+    /**
+     * Stops a Raft group that a recovery has replaced, and moves its files to a sibling of the
+     * storage directory. Does nothing if this node is not in that group.
+     */
+    public synchronized OwnerReport leave(UUID id) {
+        var group = RaftGroupId.valueOf(id);
+        if (!group().equals(Optional.of(group))) return describe();
+        manage(
+                GroupManagementRequest.newRemove(
+                        self, raft.getId(), callIds.incrementAndGet(), group, false, false));
+        history.replace(0, null);
+        removalDetector.reset();
+        Path kept = directory.resolveSibling(directory.getFileName() + ".superseded");
+        try {
+            AtomicFile.makePrivateDirectory(kept);
+            Path target = Files.createTempDirectory(kept, "group-").resolve(id.toString());
+            Files.move(directory.resolve(id.toString()), target, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.syncDirectory(directory);
+        } catch (IOException failed) {
+            throw unavailable("cannot move Raft group " + id + " to " + kept + ": " + failed);
+        }
+        log.atWarn()
+                .addKeyValue("group", id)
+                .addKeyValue("kept_in", kept)
+                .log("left a metadata Raft group that a recovery has replaced");
         return describe();
     }
 

@@ -198,7 +198,7 @@ final class MetadataStateMachine extends BaseStateMachine {
      * Applies an entry unless it is a duplicate. A proposal that was sent to two owners can be in
      * the log twice.
      */
-    private ProposeReply applyOnce(long position, StateMachineLogEntryProto entry)
+    ProposeReply applyOnce(long position, StateMachineLogEntryProto entry)
             throws InvalidProtocolBufferException {
         var proposal =
                 new DecidedProposals.Key(

@@ -61,6 +61,14 @@ class DeletionGuardTest {
         assertThat(guard.observe(placement(30, 10, "a1 d9"))).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, false", "1000005, true"})
+    void aRecoveryThatDropsAMemberSuspendsDeletions(long nextSerial, boolean suspended) {
+        restart().suspendAfterRecovery(placement(1_000_010, nextSerial, "b4"));
+
+        assertThat(restart().isSuspended()).isEqualTo(suspended);
+    }
+
     @Test
     void aCorruptPlacementSuspendsDeletions() throws IOException {
         Path file = directory.resolve("placement");

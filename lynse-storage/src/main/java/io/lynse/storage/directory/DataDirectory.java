@@ -319,8 +319,8 @@ public final class DataDirectory implements AutoCloseable {
                     "the file "
                             + path.resolve(NODE_ID)
                             + " does not contain a valid node id; restore the id from the cluster"
-                            + " metadata, which lists all member ids, or start with an empty"
-                            + " directory",
+                            + " metadata, which lists all member ids, or keep this directory and"
+                            + " start with a new one",
                     invalid);
         }
     }

@@ -1,0 +1,195 @@
+package io.lynse.coordinator.formation;
+
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.FanOut;
+import io.lynse.coordinator.shardclient.HostStatus;
+import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.ProbeOutcome;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Resolves the conflict between a cluster and its wiped seed, on both sides. The host with the Raft
+ * leader sends the voters' addresses to all hosts. A host that receives them from another cluster
+ * applies {@link SecondClusterPolicy}. Thread-safe.
+ */
+public final class SecondClusterMonitor implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(SecondClusterMonitor.class);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+
+    private final HostImage self;
+    private final MetadataAuthority authority;
+    private final ShardClients shards;
+    private final CompletableFuture<Boolean> leaving = new CompletableFuture<>();
+    private final Thread thread =
+            Thread.ofVirtual().name("second-cluster-monitor").unstarted(this::run);
+
+    private volatile @Nullable String conflict;
+    private volatile boolean emptyAtClose;
+
+    public SecondClusterMonitor(HostImage self, MetadataAuthority authority, ShardClients shards) {
+        this.self = self;
+        this.authority = authority;
+        this.shards = shards;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Blocks until the host must leave its cluster. Returns false if the monitor closes first. */
+    public boolean awaitLeave() {
+        return leaving.join();
+    }
+
+    /**
+     * Returns whether the cluster still had no data at {@link #close}, which must follow the last
+     * write.
+     */
+    public boolean wasEmptyAtClose() {
+        return emptyAtClose;
+    }
+
+    /** Returns the cause and the remedy while another cluster lists this host's address. */
+    public Optional<String> conflict() {
+        return Optional.ofNullable(conflict);
+    }
+
+    private void run() {
+        while (!leaving.isDone()) {
+            try {
+                ClusterImage image = authority.image();
+                announceVoters(image);
+                check(image);
+            } catch (LynseException failed) {
+                log.atDebug()
+                        .addKeyValue("reason", failed.error().message())
+                        .log("cannot poll this node's own address");
+            } catch (RuntimeException unexpected) {
+                if (!leaving.isDone())
+                    log.atError()
+                            .setCause(unexpected)
+                            .log("unexpected error in second cluster monitor");
+            }
+            try {
+                Thread.sleep(INTERVAL);
+            } catch (InterruptedException stopped) {
+                return;
+            }
+        }
+    }
+
+    private void announceVoters(ClusterImage image) {
+        Topology topology = image.topology();
+        boolean leads =
+                authority.quorumHealth().owners().stream()
+                        .anyMatch(
+                                owner ->
+                                        owner.isHealthy()
+                                                && owner.role() == RaftRole.LEADER
+                                                && self.nodeId().equals(owner.node()));
+        if (topology == null || !leads) return;
+        List<String> voters = authority.owners();
+        FanOut.callAll(
+                topology.hosts().values(),
+                host -> {
+                    try {
+                        return shards.host(host.uri())
+                                .announce(image.clusterId(), voters, Deadline.after(CALL_TIMEOUT));
+                    } catch (LynseException unreachable) {
+                        return null; // HostMonitor reports the host as down.
+                    }
+                });
+    }
+
+    private void check(ClusterImage image) {
+        HostStatus status =
+                shards.host(self.uri()).describe(null, null, Deadline.after(CALL_TIMEOUT));
+        String other = SecondClusterPolicy.otherCluster(image, status).orElse(null);
+        if (other == null) {
+            conflict = null;
+            return;
+        }
+        String cause =
+                "node %s belongs to cluster %s, but the running cluster %s (voters: %s) also lists its address. This happens if a seed loses its disk, and forms a second cluster before the other nodes start. "
+                        .formatted(
+                                self.name(),
+                                image.clusterId(),
+                                other,
+                                String.join(", ", status.pollingVoters()));
+        SecondClusterPolicy.Verdict verdict = verdict(image);
+        String message = cause + remedy(verdict, other);
+        if (!message.equals(conflict)) {
+            log.atError().addKeyValue("reason", message).log("two clusters list this node");
+        }
+        conflict = message;
+        if (verdict == SecondClusterPolicy.Verdict.LEAVE) leaving.complete(true);
+    }
+
+    private String remedy(SecondClusterPolicy.Verdict verdict, String other) {
+        return switch (verdict) {
+            case LEAVE ->
+                    "This node's cluster has no data, so the node leaves it and joins cluster "
+                            + other;
+            case UNDECIDED ->
+                    "The node joins cluster "
+                            + other
+                            + " if its own cluster has no data. Start the other nodes of its own"
+                            + " cluster, so that it can check";
+            case KEEP ->
+                    ("This node's cluster has data, which is kept and can be read here. The node"
+                         + " rejects new rows and events. To merge the data, run 'lynse cluster"
+                         + " adopt THIS_NODE_URL --url OTHER_CLUSTER_URL', then restart this node"
+                         + " with a new data_dir, and keep the old directory. To keep both"
+                         + " clusters, run 'lynse cluster forget %s' on cluster %s, and remove this"
+                         + " node from the cluster.seeds of its nodes")
+                            .formatted(self.name(), other);
+        };
+    }
+
+    private SecondClusterPolicy.Verdict verdict(ClusterImage image) {
+        var hasData = new ConcurrentHashMap<String, Boolean>();
+        FanOut.callAll(
+                image.groups().values().stream()
+                        .flatMap(group -> group.members().stream())
+                        .map(MemberImage::uri)
+                        .toList(),
+                uri -> {
+                    if (shards.at(uri).probe(Deadline.after(CALL_TIMEOUT))
+                                    instanceof ProbeOutcome.Responded(NodeReport report)
+                            && report.clusterId().equals(image.clusterId())) {
+                        hasData.put(uri, report.hasStreams() || report.largestCollectionId() > 0);
+                    }
+                    return uri;
+                });
+        return SecondClusterPolicy.decide(image, hasData);
+    }
+
+    @Override
+    public void close() {
+        leaving.complete(false);
+        thread.interrupt();
+        // A write may have been acknowledged between the decision and the end of the HTTP server.
+        emptyAtClose =
+                leaving.join() && verdict(authority.image()) == SecondClusterPolicy.Verdict.LEAVE;
+    }
+}

@@ -1,0 +1,39 @@
+package io.lynse.coordinator.recovery;
+
+import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.metadata.ClusterImage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
+/** What a recovery found at the address of one host. */
+sealed interface HostFinding {
+
+    /**
+     * The host has its data directory.
+     *
+     * @param logged the image after the last entry of its Raft log, or null if it has none
+     * @param cached the image in its cache, or null if it has none
+     * @param members the report of each member that responded, by URI
+     */
+    record Survivor(
+            OwnerState owner,
+            @Nullable ClusterImage logged,
+            @Nullable ClusterImage cached,
+            Map<String, MemberLog> members)
+            implements HostFinding {
+        public Survivor {
+            members = Map.copyOf(members);
+        }
+    }
+
+    /** A node with an empty data directory is waiting to join. */
+    record Empty() implements HostFinding {}
+
+    /** The host does not respond, or belongs to another cluster. */
+    record Lost(String reason) implements HostFinding {}
+
+    /** The host has its data directory, but cannot take part in a recovery now. */
+    record Unusable(String reason) implements HostFinding {}
+}

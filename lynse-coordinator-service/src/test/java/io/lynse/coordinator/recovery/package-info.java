@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.coordinator.recovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.lynse.node.app;
+
+import io.lynse.http.auth.Access;
+import io.lynse.http.auth.AccessPolicy;
+import io.lynse.http.error.HttpErrors;
+import io.lynse.http.error.HttpRejection;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Rejects new rows and events while another cluster lists this node's address. The clients most
+ * likely mean that cluster. Reads continue, so that an operator can copy the data.
+ */
+final class SecondClusterFilter implements Filter {
+
+    private final Supplier<Optional<String>> conflict;
+
+    SecondClusterFilter(Supplier<Optional<String>> conflict) {
+        this.conflict = conflict;
+    }
+
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        var http = (HttpServletRequest) request;
+        Optional<String> reason = conflict.get();
+        if (reason.isPresent()
+                && AccessPolicy.required(http.getMethod(), http.getRequestURI()) == Access.WRITE) {
+            HttpErrors.json(
+                    http,
+                    (HttpServletResponse) response,
+                    new HttpRejection(
+                            HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                            "second_cluster",
+                            reason.get()));
+        } else {
+            chain.doFilter(request, response);
+        }
+    }
+}
