@@ -27,6 +27,12 @@ public record RetentionClock(long millis, long acceptedMillis) {
     /** A deployment of one node makes up a day in about 2 hours. */
     static final int RATE_OF_ONE_CLOCK = 12;
 
+    /**
+     * If half of the wall clocks are further behind the others, no clock starts. It would start from
+     * the earlier time, and would need two months to make up for an error of ten years.
+     */
+    private static final Duration START_DISPUTE_MAX = Duration.ofDays(1);
+
     /** The only coordinator of a cluster records its clock this often. */
     private static final Duration RECORD_INTERVAL = Duration.ofHours(1);
 
@@ -47,7 +53,8 @@ public record RetentionClock(long millis, long acceptedMillis) {
             return Optional.of(new RetentionClock(restoredMillis, accepted));
         if (accepted != 0 && isOnlyCoordinator(recorded, survey))
             return Optional.of(new RetentionClock(accepted, accepted));
-        return isUnconfirmed(recorded, survey)
+        long disputedMillis = survey.upperMedianMillis() - survey.agreedMillis();
+        return isUnconfirmed(recorded, survey) || disputedMillis > START_DISPUTE_MAX.toMillis()
                 ? Optional.empty()
                 : Optional.of(new RetentionClock(survey.agreedMillis(), accepted));
     }

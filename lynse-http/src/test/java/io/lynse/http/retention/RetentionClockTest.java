@@ -84,6 +84,22 @@ class RetentionClockTest {
     }
 
     @Test
+    void doesNotStartFromOneOfTwoClocksThatIsFarBehind() {
+        assertThat(RetentionClock.start(null, firstClocks(-YEAR, 0), null)).isEmpty();
+        assertThat(RetentionClock.start(null, firstClocks(-YEAR, 0, 0), null)).contains(CLOCK);
+        assertThat(RetentionClock.start(null, firstClocks(0, 3_600_000), null)).contains(CLOCK);
+    }
+
+    /** Returns a survey of nodes that have no retention clock yet. */
+    private static SettingsSurvey firstClocks(long... offsetsMillis) {
+        List<SettingsReport> reports =
+                clocks(offsetsMillis).reports().stream()
+                        .map(each -> new SettingsReport(each.node(), null, null, each.clockMillis(), null))
+                        .toList();
+        return new SettingsSurvey(List.of(), reports, PERMANENT);
+    }
+
+    @Test
     void theCutoffUsesTheEarlierOfBothTimesAndIsNeverNegative() {
         assertThat(CLOCK.cutoffMillis(clocks(YEAR), Duration.ofMillis(5))).isEqualTo(NOW - 5);
         assertThat(CLOCK.cutoffMillis(clocks(-7), Duration.ofMillis(5))).isEqualTo(NOW - 12);
