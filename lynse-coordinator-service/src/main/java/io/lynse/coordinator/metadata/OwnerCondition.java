@@ -82,7 +82,22 @@ sealed interface OwnerCondition {
                                     + ": two owners have swapped addresses. Swap them back");
         }
         if (elsewhere.isPresent()) return new Moved(elsewhere.get());
+        // Such a node discards the metadata when it leaves its own cluster, so it must not vote.
+        if (isInOtherCluster(found, current, states)) {
+            return new Misconfigured(
+                    "node %s at that address belongs to another cluster, %s"
+                            .formatted(found.node(), found.memberOf()));
+        }
         return new Replaced(new OwnerState.Owner(found.node(), owner.address()), knowsGroup);
+    }
+
+    private static boolean isInOtherCluster(
+            OwnerState node, CommittedOwners current, Map<String, OwnerState> states) {
+        return node.memberOf() != null
+                && states.values().stream()
+                        .filter(state -> current.group().equals(state.group()))
+                        .map(OwnerState::clusterId)
+                        .anyMatch(own -> own != null && !own.equals(node.memberOf()));
     }
 
     private static @Nullable NodeId nodeAt(String address, Map<String, OwnerState> states) {

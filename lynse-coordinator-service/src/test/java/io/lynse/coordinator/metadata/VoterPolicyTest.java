@@ -57,6 +57,7 @@ class VoterPolicyTest {
                     another zone is preferred                | a b c     | a b c:60 d e:west           | a b +e
                     nothing changes without a majority       | a b c     | a b:60 c:60 d e             | unchanged
                     a wiped voter is repaired in place       | a b c     | a b c:wiped d               | a b +c2
+                    a node of a second cluster gets no vote  | a b c     | a b c:second d              | unchanged
                     an even group is completed               | a b       | a b c:draining d            | a b +d
                     two hosts keep one voter                 | a         | a b                         | unchanged
                     three hosts get three voters             | a         | a b c                       | a +b +c
@@ -148,16 +149,16 @@ class VoterPolicyTest {
     private static OwnerState report(String name, String state, CommittedOwners current) {
         UUID group =
                 switch (state) {
-                    case "wiped" -> null;
+                    case "wiped", "second" -> null;
                     case "foreign" -> new UUID(2, 2);
                     case "removed", "joined" -> GROUP;
                     default -> current.contains(voter(name)) ? GROUP : null;
                 };
-        var node = new NodeId(state.equals("wiped") ? name + "2" : name);
+        var node = new NodeId(Set.of("wiped", "second").contains(state) ? name + "2" : name);
         return new OwnerState(
                 node,
                 group,
-                null,
+                GROUP.equals(group) ? "cluster" : null,
                 RaftRole.NONE,
                 List.of(),
                 null,
@@ -165,6 +166,6 @@ class VoterPolicyTest {
                 0,
                 0,
                 state.equals("removed"),
-                null);
+                state.equals("second") ? "second" : "cluster");
     }
 }

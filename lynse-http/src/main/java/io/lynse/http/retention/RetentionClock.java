@@ -28,8 +28,8 @@ public record RetentionClock(long millis, long acceptedMillis) {
     static final int RATE_OF_ONE_CLOCK = 12;
 
     /**
-     * If half of the wall clocks are further behind the others, no clock starts. It would start from
-     * the earlier time, and would need two months to make up for an error of ten years.
+     * If half of the wall clocks are further behind the others, no clock starts. It would start
+     * from the earlier time, and would need two months to make up for an error of ten years.
      */
     private static final Duration START_DISPUTE_MAX = Duration.ofDays(1);
 
