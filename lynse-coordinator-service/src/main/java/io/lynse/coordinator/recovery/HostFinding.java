@@ -1,6 +1,8 @@
 package io.lynse.coordinator.recovery;
 
+import io.lynse.coordinator.shardclient.CallErrors;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.TlsFailure;
 import io.lynse.metadata.ClusterImage;
 
 import org.jspecify.annotations.Nullable;
@@ -36,4 +38,30 @@ sealed interface HostFinding {
 
     /** The host has its data directory, but cannot take part in a recovery now. */
     record Unusable(String reason) implements HostFinding {}
+
+    /** A host that rejects the credentials is running, and may have the newest data. */
+    static HostFinding ofFailedCall(String failure) {
+        return failure.contains(CallErrors.KEY_REJECTED) || TlsFailure.isCertificateFailure(failure)
+                ? new Unusable(
+                        "is running, but cannot be surveyed ("
+                                + failure
+                                + "). Correct the keys or certificates, and run the command again")
+                : new Lost(failure);
+    }
+
+    /** Returns the finding as a predicate for the node's name. */
+    default String describe() {
+        return switch (this) {
+            case Survivor(_, var logged, var cached, var members) ->
+                    "survives with %d members; cache: %s, Raft log: %s"
+                            .formatted(members.size(), version(cached), version(logged));
+            case Empty() -> "has an empty data directory, and joins after the recovery";
+            case Lost(String reason) -> "counts as lost (" + reason + ")";
+            case Unusable(String reason) -> reason;
+        };
+    }
+
+    private static String version(@Nullable ClusterImage image) {
+        return image == null ? "none" : "version " + image.metaEpoch();
+    }
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param voter the URI of the new voter, or null if no host survives
  * @param refusals the reasons not to recover; empty if the recovery may proceed
  * @param losses the acknowledged data that the recovery may give up, which an operator must accept
- * @param notes the findings and the remaining steps, for the operator
+ * @param notes the changes and the remaining steps, for the operator
  */
 record SurvivorPlan(
         ClusterImage image,
@@ -79,7 +79,7 @@ record SurvivorPlan(
         int ingestHosts = 0;
         for (HostImage host : topology.hosts().values()) {
             HostFinding finding = Objects.requireNonNull(findings.get(host.uri()));
-            notes.add("Node " + host.name() + " at " + host.uri() + ": " + describe(finding) + ".");
+
             if (finding instanceof HostFinding.Survivor survivor) survivors.put(host, survivor);
             if (finding instanceof HostFinding.Unusable(String reason))
                 refusals.add("Node " + host.name() + " " + reason + ".");
@@ -214,20 +214,5 @@ record SurvivorPlan(
                 .flatMap(survivor -> survivor.members().entrySet().stream())
                 .filter(member -> member.getKey().contains("/" + group.id() + "-"))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    private static String describe(HostFinding finding) {
-        return switch (finding) {
-            case HostFinding.Survivor(_, var logged, var cached, var members) ->
-                    "survives with %d members; cache: %s, Raft log: %s"
-                            .formatted(members.size(), version(cached), version(logged));
-            case HostFinding.Empty() -> "has an empty data directory, and joins after the recovery";
-            case HostFinding.Lost(String reason) -> "counts as lost (" + reason + ")";
-            case HostFinding.Unusable(String reason) -> reason;
-        };
-    }
-
-    private static String version(@Nullable ClusterImage image) {
-        return image == null ? "none" : "version " + image.metaEpoch();
     }
 }

@@ -83,7 +83,21 @@ public final class SurvivorRecovery {
         return base.metaEpoch();
     }
 
-    /** Returns the findings and the planned changes, one line each. */
+    /** Returns what the survey found at each host, one line each. */
+    public List<String> findings() {
+        return Objects.requireNonNull(base.topology()).hosts().values().stream()
+                .map(
+                        host ->
+                                "Node %s at %s: %s."
+                                        .formatted(
+                                                host.name(),
+                                                host.uri(),
+                                                Objects.requireNonNull(findings.get(host.uri()))
+                                                        .describe()))
+                .toList();
+    }
+
+    /** Returns the planned changes, one line each. */
     public List<String> notes() {
         return plan.notes();
     }
@@ -159,7 +173,7 @@ public final class SurvivorRecovery {
         try {
             status = clients.host(uri).describe(null, null, Deadline.after(CALL_TIMEOUT));
         } catch (LynseException failed) {
-            return new HostFinding.Lost(failed.error().message());
+            return HostFinding.ofFailedCall(failed.error().message());
         }
         if (status.clusterId().isEmpty()) return new HostFinding.Empty();
         if (!status.clusterId().equals(clusterId))

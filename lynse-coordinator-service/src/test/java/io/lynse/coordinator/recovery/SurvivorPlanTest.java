@@ -2,6 +2,7 @@ package io.lynse.coordinator.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.coordinator.shardclient.CallErrors;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
@@ -172,6 +173,22 @@ class SurvivorPlanTest {
                                         LOST)
                                 .refusals())
                 .hasSize(1);
+    }
+
+    @Test
+    void aHostThatRejectsTheKeyDoesNotCountAsLost() {
+        HostFinding c = survivor("c", log("c", EPOCH, 9));
+
+        assertThat(
+                        plan(
+                                        IMAGE,
+                                        HostFinding.ofFailedCall("a " + CallErrors.KEY_REJECTED),
+                                        LOST,
+                                        c)
+                                .refusals())
+                .hasSize(1);
+        assertThat(plan(IMAGE, HostFinding.ofFailedCall("a cannot be reached"), LOST, c).refusals())
+                .isEmpty();
     }
 
     @Test

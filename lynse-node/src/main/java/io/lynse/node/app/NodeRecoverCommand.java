@@ -130,6 +130,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
 
     private int recover(String clusterId, SurvivorRecovery recovery) throws InterruptedException {
         if (!recovery.refusals().isEmpty()) {
+            recovery.findings().forEach(System.out::println);
             return fail(
                     "cannot recover cluster "
                             + clusterId
@@ -139,6 +140,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
         System.out.printf(
                 "The newest surviving metadata of cluster %s has version %d.%n",
                 clusterId, recovery.version());
+        recovery.findings().forEach(finding -> System.out.println("  " + finding));
         recovery.notes().forEach(note -> System.out.println("  " + note));
         System.out.println("What may be lost:");
         System.out.println(
