@@ -102,7 +102,7 @@ public final class AccessPolicy {
                 /search /search_binary /batch_search /batch_search_binary /search_range
                 /search_profile /bm25_search /text_search /sparse_search /hybrid_search /query
                 /query_vectors /read_by_only_id /head /tail /list_deleted_ids /count /stats
-                /collection_shape /list_fields /is_id_exists /list_vector_fields
+                /collection_shape /list_fields /is_id_exists /list_vector_fields /list_blobs
                 /show_collections /show_collections_details /get_collection_path /api/v1/query
                 /api/v1/query/stream /cluster/backup/list /cluster/backup/progress
                 /cluster/restore-status

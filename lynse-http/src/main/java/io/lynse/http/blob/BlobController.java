@@ -27,13 +27,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
-/** The routes that store, read and delete the blobs of a collection. */
+/** The routes that store, read, list and delete the blobs of a collection. */
 @Controller
 final class BlobController {
 
     private static final int PART_BYTES = 64 * 1024;
+
+    private static final int KEYS_PER_PAGE = 1000;
 
     private final BlobOperations blobs;
 
@@ -94,6 +97,17 @@ final class BlobController {
             content.get(part, 0, length);
             out.write(part, 0, length);
         }
+    }
+
+    @PostMapping("/list_blobs")
+    Envelope list(JsonObject body, ReadContext readContext, Deadline deadline) {
+        CollectionName name = body.collection();
+        List<String> keys =
+                blobs.listBlobKeys(
+                        name, body.textOrNull("cursor"), KEYS_PER_PAGE, readContext, deadline);
+        return Envelope.of(name)
+                .with("keys", keys)
+                .with("next_cursor", keys.size() < KEYS_PER_PAGE ? null : keys.getLast());
     }
 
     @PostMapping("/delete_blob")

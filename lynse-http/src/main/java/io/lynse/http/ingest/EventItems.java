@@ -19,6 +19,7 @@ import java.io.IOException;
 public final class EventItems {
     private final IngestRequest request;
     private final EventOrigin defaults;
+    private final @Nullable VerbatimEvents verbatim;
     private final LogEvent overrides = new LogEvent();
     private int count;
     private @Nullable Refusal firstRefusal;
@@ -45,6 +46,12 @@ public final class EventItems {
     }
 
     public EventItems(IngestRequest request, EventOrigin defaults) {
+        this(request, defaults, false);
+    }
+
+    /** If {@code verbatim} is true, the items have the form of {@link VerbatimEvents}. */
+    EventItems(IngestRequest request, EventOrigin defaults, boolean verbatim) {
+        this.verbatim = verbatim ? new VerbatimEvents(request, defaults) : null;
         this.request = request;
         this.defaults = defaults;
     }
@@ -112,6 +119,11 @@ public final class EventItems {
     private void read(@Nullable TextSlice object) {
         if (object == null) {
             refuse(Cause.INVALID_DATA, IngestLimits.ITEM_TOO_LARGE);
+            return;
+        }
+        if (verbatim != null) {
+            String problem = verbatim.add(object);
+            if (problem != null) refuse(Cause.INVALID_DATA, problem);
             return;
         }
         ItemMembers item;

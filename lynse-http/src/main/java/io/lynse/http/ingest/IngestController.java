@@ -1,6 +1,7 @@
 package io.lynse.http.ingest;
 
 import io.lynse.http.codec.JsonOut;
+import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.LogErrors;
 import io.lynse.query.extract.JsonSyntaxException;
 
@@ -33,9 +34,10 @@ final class IngestController {
     @PostMapping("/api/v1/ingest")
     void items(HttpServletRequest http, HttpServletResponse response) throws IOException {
         EventOrigin origin = EventOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        boolean verbatim = new QueryParameters(http.getQueryString()).flag("verbatim", false);
         IngestRequest request = service.begin(http, IngestProtocol.JSON);
         try {
-            readArray(request.scanText(), new EventItems(request, origin));
+            readArray(request.scanText(), new EventItems(request, origin, verbatim));
         } catch (JsonSyntaxException invalid) {
             throw LogErrors.invalidJson(
                     "The body must be an array such as [{\"event\":\"text\"}]. Item "

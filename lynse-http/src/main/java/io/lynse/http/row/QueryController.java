@@ -82,6 +82,12 @@ final class QueryController {
     private static Envelope envelope(JsonObject body, RowPage page) {
         Envelope envelope = Envelope.of(body.collection());
         if (!body.has("limit")) return envelope;
+        if (body.flag("include_attachments", false)) {
+            envelope =
+                    envelope.with(
+                            "attachments",
+                            (JsonOut.Part) out -> RowJson.writeAttachments(page, out));
+        }
         RowCursor next = page.next();
         return envelope.with("next_cursor", next == null ? null : CursorCodec.encode(next));
     }
@@ -106,6 +112,11 @@ final class QueryController {
         boolean paged = body.has("limit");
         if (!paged && body.has("cursor"))
             throw RouteContext.invalid("cursor", "Invalid argument: cursor requires limit");
+        boolean withAttachments = body.flag("include_attachments", false);
+        if (!paged && withAttachments) {
+            throw RouteContext.invalid(
+                    "include_attachments", "Invalid argument: include_attachments requires limit");
+        }
         if (!paged && scope.tombstones() == RowScope.Tombstones.INCLUDE) {
             Rows rows =
                     reads.read(
@@ -132,7 +143,7 @@ final class QueryController {
                         paged ? limit(body) : Integer.MAX_VALUE,
                         withVectors,
                         withFields,
-                        false);
+                        withAttachments);
         return filters.readPage(name, request, memory, readContext, deadline);
     }
 

@@ -2,13 +2,18 @@ package io.lynse.http.row;
 
 import io.lynse.http.codec.JsonOut;
 import io.lynse.model.Rows;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.field.Fields;
+import io.lynse.model.page.RowPage;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Writes stored rows as JSON. */
 final class RowJson {
@@ -30,6 +35,34 @@ final class RowJson {
             out.object(record);
         }
         out.raw("]");
+    }
+
+    /**
+     * Writes one object per row, with the members {@code sparse} and {@code named} if it has any.
+     */
+    static void writeAttachments(RowPage page, JsonOut out) {
+        out.raw("[");
+        for (int row = 0; row < page.rows().size(); row++) {
+            if (row > 0) out.raw(",");
+            RowAttachments attached =
+                    page.attachments().isEmpty()
+                            ? RowAttachments.NONE
+                            : page.attachments().get(row);
+            var object = new LinkedHashMap<String, Object>();
+            if (attached.sparse().size() > 0) object.put("sparse", components(attached.sparse()));
+            if (!attached.named().isEmpty()) object.put("named", new TreeMap<>(attached.named()));
+            out.object(object);
+        }
+        out.raw("]");
+    }
+
+    private static Map<String, Object> components(SparseVector vector) {
+        var components = new LinkedHashMap<String, Object>();
+        components.put(
+                "indices", IntStream.range(0, vector.size()).mapToObj(vector::index).toList());
+        components.put(
+                "values", IntStream.range(0, vector.size()).mapToObj(vector::value).toList());
+        return components;
     }
 
     /** Returns the vectors, ids and fields as three lists of equal length. */

@@ -68,8 +68,19 @@ final class VectorFieldController {
                         info.dimension(),
                         info.elementType(),
                         Objects.requireNonNullElse(info.indexMode(), IndexMode.DEFAULT)));
-        for (VectorField field : fields.listVectorFields(name)) described.add(describe(field));
+        boolean withParameters = body.flag("include_params", false);
+        if (withParameters) addParameters(described.getLast(), catalog.indexParameters(name));
+        for (VectorField field : fields.listVectorFields(name)) {
+            described.add(describe(field));
+            if (withParameters) addParameters(described.getLast(), field.parameters());
+        }
         return Envelope.of(name).with("fields", described);
+    }
+
+    private static void addParameters(Map<String, Object> field, IndexParameters parameters) {
+        var named = new TreeMap<String, Number>();
+        parameters.values().forEach((parameter, value) -> named.put(parameter.text(), value));
+        field.put("params", named);
     }
 
     private static Map<String, Object> describe(VectorField field) {

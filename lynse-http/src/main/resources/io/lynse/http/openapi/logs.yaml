@@ -12,7 +12,14 @@ Log ingest:
     - &lines {text/plain: {type: string, example: "level=ERROR status=500"}}
     - &accepted {data: {accepted: integer, failed: integer}, meta~: {first_failure~: string, without_timestamp~: integer}}
   routes:
-    POST /api/v1/ingest: {summary: Store events, headers: *origin, query: {timezone~: *timezone}, body: [LogItem], json: *accepted}
+    POST /api/v1/ingest:
+      summary: Store events
+      headers: *origin
+      query:
+        timezone~: *timezone
+        verbatim~: {type: boolean, example: false, description: The items are events as a query returns them. Nothing is extracted.}
+      body: [LogItem]
+      json: *accepted
     POST /api/v1/ingest/raw:
       summary: Store one event per line
       description: A continuation line, such as a line of a stack trace, takes the time and the host of its first line.

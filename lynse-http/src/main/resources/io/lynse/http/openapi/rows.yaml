@@ -130,6 +130,7 @@ Reads:
       where~: Filter
       filter_ids~: [Id]
       include_deleted: *on
+      include_attachments~: {type: boolean, example: false, description: Also returns each row's sparse and named vectors. Requires limit.}
       limit~: {type: integer, minimum: 1, maximum: $MAX_TOP_K, example: 100}
       cursor~: {type: string, nullable: true, description: The next_cursor of the previous page.}
     - &ends {<<: *read, n: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 5}}
@@ -137,8 +138,8 @@ Reads:
     POST /query:
       summary: Read the fields of matching rows
       body: {<<: *page, return_ids_only: *off}
-      params: {result: [{anyOf: [object, Id]}], next_cursor~: string|null}
-    POST /query_vectors: {summary: Read matching rows with their vectors, body: *page, params: {result: Triple, next_cursor~: string|null}}
+      params: {result: [{anyOf: [object, Id]}], attachments~: [object], next_cursor~: string|null}
+    POST /query_vectors: {summary: Read matching rows with their vectors, body: *page, params: {result: Triple, attachments~: [object], next_cursor~: string|null}}
     POST /read_by_only_id: {summary: Read rows by id, body: {<<: *read, id: {anyOf: [Id, Ids]}}, params: {item: Triple}}
     POST /head: {summary: Read the first rows, body: *ends, params: {head: Triple}}
     POST /tail: {summary: Read the last rows, body: *ends, params: {tail: Triple}}
@@ -170,4 +171,8 @@ Blobs:
       query: {<<: *read, key: BlobKey, offset: {type: integer, minimum: 0, default: 0}, length~: {type: integer, minimum: 0}}
       produces: *octets
       otherResponses: {"204": {description: The blob is absent or empty.}}
+    POST /list_blobs:
+      summary: List the keys of the blobs
+      body: {<<: *read, cursor~: {type: string, nullable: true, description: The next_cursor of the previous page.}}
+      params: {keys: [string], next_cursor: string|null}
     POST /delete_blob: {summary: Delete a blob, body: {<<: *collection, key: BlobKey}, params: {deleted: boolean}}

@@ -59,6 +59,27 @@ class IngestRoutesIT {
     }
 
     @Test
+    void verbatimEventsKeepTheirFieldsWhateverTheLineContains() {
+        var response =
+                LOGS.post(
+                        ITEMS + "?verbatim=true",
+                        """
+                        [{"_time": "2020-01-02T03:04:05Z", "_raw": " a=1 b=2 c=3 d=4", "index": "app",
+                          "a": 1, "b": "2", "c": 7},
+                         {"_time": "2020-01-02T03:04:06Z", "_raw": ""},
+                         {"_time": "2020-01-02T03:04:07Z"},
+                         {"_time": "yesterday", "_raw": "x"},
+                         {"_time": "2020-01-02T03:04:08Z", "_raw": "x", "list": [1]}]
+                        """);
+
+        assertThat(body(response).at("/data/failed").asInt()).isEqualTo(3);
+        assertThat(stored("_raw")).containsExactly(" a=1 b=2 c=3 d=4", "");
+        assertThat(LOGS.events.getFirst())
+                .containsAllEntriesOf(Map.of("index", "app", "a", 1L, "b", "2", "c", 7L))
+                .doesNotContainKey("d");
+    }
+
+    @Test
     void headersOverrideExtractedFields() {
         String line = "2020-01-02T03:04:05Z host=a source=b n=1";
         var response =
