@@ -2,7 +2,9 @@ package io.lynse.cli;
 
 import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.adopt.AdoptionPrinter;
+import io.lynse.cli.adopt.Endpoint;
 import io.lynse.cli.client.HttpStatusException;
+import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TrustOptions;
 
@@ -312,9 +314,9 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "adopt",
             description =
-                    "Copies the collections of a standalone node or of another cluster into the"
-                        + " cluster. If it is interrupted, run it again to resume. Does not copy"
-                        + " log streams, sparse vectors, named vector fields or blobs.")
+                    "Copies the collections and log streams of a standalone node or of another"
+                            + " cluster into the cluster, and verifies the counts. If it is"
+                            + " interrupted, run it again to resume.")
     int adopt(
             @Parameters(
                             paramLabel = "URI",
@@ -335,12 +337,18 @@ final class ClusterCommand implements Runnable {
                     line.getSubcommands().get("adopt"),
                     "URI must have the form http://HOST:PORT or https://HOST:PORT");
         }
-        try (var from = connect(source, sourceKey, ADOPTION_CALL_TIMEOUT);
-                var to = connect(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
+        try (var from = endpoint("source", source, sourceKey);
+                var to = endpoint("destination", url, apiKey)) {
             new Adoption(from, to, new AdoptionPrinter(line.getOut(), line.getErr())).run();
-            line.getErr().println(Adoption.OMITTED_DATA_WARNING);
             return 0;
         }
+    }
+
+    private Endpoint endpoint(String side, URI server, @Nullable String key) {
+        return new Endpoint(
+                side,
+                connect(server, key, ADOPTION_CALL_TIMEOUT),
+                new LogsClient(server, key, trust.context(spec.commandLine(), server)));
     }
 
     private LynseClient connect(URI server, @Nullable String key, Duration timeout) {

@@ -2,7 +2,6 @@ package io.lynse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.demo.StubCoordinator;
 import io.lynse.cli.demo.StubCoordinator.Request;
 import io.lynse.cli.demo.StubCoordinator.Response;
@@ -19,23 +18,26 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Tests {@code cluster adopt} with a coordinator as the source. */
 class AdoptCommandIT {
 
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final int ROWS = 2_500; // three batches
+    private static final int ROWS = 2_500; // pages of 16, 1,000, 1,000 and 484 rows
     private static final List<Integer> LIVE_IDS = IntStream.range(0, ROWS).boxed().toList();
     private static final List<String> ROW_READS =
-            List.of("/list_deleted_ids", "/query", "/read_by_only_id");
+            List.of("/query", "/query_vectors", "/list_blobs");
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -46,33 +48,30 @@ class AdoptCommandIT {
     @BeforeEach
     void start() throws IOException {
         source =
-                new StubCoordinator()
+                server(() -> LIVE_IDS, "HNSW-L2")
                         .on("/list_databases", _ -> ok("databases", List.of("db")))
                         .on("/show_collections", _ -> ok("collections", List.of("c")))
-                        .on(
-                                "/get_collection_config",
-                                _ ->
-                                        ok(
-                                                "config",
-                                                Map.of(
-                                                        "dim",
-                                                        1,
-                                                        "description",
-                                                        "text",
-                                                        "bucket_count",
-                                                        64)))
-                        .on("/list_deleted_ids", _ -> ok("ids", List.of(ROWS)))
-                        .on("/query", _ -> ok("result", IntStream.rangeClosed(0, ROWS).toArray()))
-                        .on("/read_by_only_id", AdoptCommandIT::read)
-                        .on("/index_mode", _ -> ok("index_mode", "HNSW-L2"));
+                        .on("/stats", _ -> ok("stats", Map.of("n_live", ROWS, "n_tombstoned", 1)))
+                        .on("/query_vectors", AdoptCommandIT::read)
+                        .on("/api/v1/indexes", _ -> plain("{\"data\":{\"indexes\":[]}}"));
         destination =
-                new StubCoordinator()
+                server(() -> List.copyOf(storedIds), "FLAT-IP")
                         .on("/create_database", _ -> Response.ok("{}"))
                         .on("/required_collection", _ -> Response.ok("{}"))
-                        .on("/query", _ -> ok("result", List.copyOf(storedIds)))
                         .on("/add", this::add)
-                        .on("/index_mode", _ -> ok("index_mode", "FLAT-IP"))
                         .on("/build_index", _ -> Response.ok("{}"));
+    }
+
+    private static StubCoordinator server(Supplier<List<Integer>> ids, String indexMode)
+            throws IOException {
+        var config = Map.of("dim", 1, "description", "text", "bucket_count", 64);
+        var field = Map.of("name", "default", "index_mode", indexMode, "params", Map.of());
+        return new StubCoordinator()
+                .on("/openapi.json", _ -> plain("{\"paths\":{\"/list_blobs\":{}}}"))
+                .on("/get_collection_config", _ -> ok("config", config))
+                .on("/list_vector_fields", _ -> ok("fields", List.of(field)))
+                .on("/list_blobs", _ -> ok("keys", List.of()))
+                .on("/query", request -> page(request, ids.get(), page -> page));
     }
 
     @AfterEach
@@ -92,14 +91,16 @@ class AdoptCommandIT {
                                 .asString())
                 .isEqualTo("text");
         assertThat(bodies(destination, "/add").getLast().at("/fields/0/n").asInt())
-                .isEqualTo(2_000);
+                .isEqualTo(2_016);
         assertThat(out.toString().lines())
                 .containsExactly(
                         "db/c: %,d rows copied, 0 already present, 1 deleted rows skipped"
+                                .formatted(ROWS),
+                        "verified db/c: %,d rows in the source, %<,d in the destination"
                                 .formatted(ROWS));
         assertThat(err.toString())
                 .containsSubsequence("(0%)", "(40%)", "(80%)", "(100%)", "indexing db/c: HNSW-L2")
-                .contains(Adoption.OMITTED_DATA_WARNING);
+                .doesNotContain("warning");
     }
 
     @Test
@@ -108,18 +109,92 @@ class AdoptCommandIT {
         destination.on(
                 "/add",
                 request -> {
-                    if (batches.incrementAndGet() != 2) return add(request);
+                    if (batches.incrementAndGet() != 3) return add(request);
                     ids(request, "ids").stream().filter(id -> id % 2 == 0).forEach(storedIds::add);
                     return Response.error(
                             504, "{\"code\":\"partial_write\",\"error\":\"in part\"}");
                 });
         assertThat(adopt()).isEqualTo(1);
         assertThat(err.toString()).contains("destination", "504", "resume").doesNotContain("\tat ");
-        assertThat(storedIds).hasSize(1_500);
+        assertThat(storedIds).hasSize(1_516);
 
         assertThat(adopt()).isZero();
         assertThat(storedIds.stream().sorted().toList()).isEqualTo(LIVE_IDS);
-        assertThat(err.toString()).contains("(60%)");
+        assertThat(err.toString()).contains("(100%)");
+        assertThat(out.toString())
+                .contains("984 rows copied, %,d already present".formatted(1_516));
+    }
+
+    /** Rows may exist after a 504, so only idempotent requests are retried then. */
+    @Test
+    void retriesWritesOnlyWhenItIsSafe() {
+        List<String> changes = List.of("/create_database", "/required_collection", "/build_index");
+        for (String path : changes) destination.on(path, failOnce(504, _ -> Response.ok("{}")));
+        destination.on("/add", failOnce(503, this::add));
+        assertThat(adopt()).as("%s", err).isZero();
+        for (String path : changes) assertThat(bodies(destination, path)).hasSize(2);
+        assertThat(storedIds).isEqualTo(LIVE_IDS);
+
+        storedIds.clear();
+        destination.on("/add", failOnce(504, this::add));
+        assertThat(adopt()).isEqualTo(1);
+    }
+
+    @Test
+    void aRowThatTheDestinationLostFailsTheVerification() {
+        destination.on(
+                "/build_index",
+                _ -> {
+                    storedIds.set(7, -1);
+                    return Response.ok("{}");
+                });
+        assertThat(adopt()).isEqualTo(1);
+        assertThat(out.toString()).contains("MISMATCH", "1 missing, 1 only in the destination");
+    }
+
+    @Test
+    void aCollectionThatIsCreatedDuringTheCopyFailsTheVerification() {
+        destination
+                .on(
+                        "/build_index",
+                        _ -> {
+                            source.on(
+                                    "/show_collections",
+                                    _ -> ok("collections", List.of("c", "new")));
+                            return Response.ok("{}");
+                        })
+                .on(
+                        "/query",
+                        request ->
+                                page(
+                                        request,
+                                        request.text().contains("\"new\"")
+                                                ? List.of()
+                                                : List.copyOf(storedIds),
+                                        page -> page));
+
+        assertThat(adopt()).isEqualTo(1);
+        assertThat(out.toString()).contains("verified db/c", "MISMATCH in db/new");
+    }
+
+    @Test
+    void readsSmallerPagesFromAServerWithALowLimit() {
+        source.on(
+                "/query_vectors",
+                request ->
+                        JSON.readTree(request.text()).path("limit").asInt() > 600
+                                ? Response.error(400, "{\"error\":\"max_top_k\"}")
+                                : read(request));
+        assertThat(adopt()).as("%s", err).isZero();
+        assertThat(storedIds).isEqualTo(LIVE_IDS);
+    }
+
+    @Test
+    void anOlderSourceIsRefusedBeforeAnythingIsWritten() {
+        source.on("/openapi.json", _ -> plain("{\"paths\":{}}"));
+        assertThat(adopt()).isEqualTo(1);
+        assertThat(err.toString()).contains("Upgrade the source");
+        assertThat(destination.requests()).isEmpty();
     }
 
     @Test
@@ -137,7 +212,7 @@ class AdoptCommandIT {
     @ValueSource(ints = {429, 503, 504})
     void retriesReadsDuringAFailoverInTheSource(int status) {
         source.on("/list_databases", failOnce(status, _ -> ok("databases", List.of("db"))))
-                .on("/read_by_only_id", failOnce(status, AdoptCommandIT::read));
+                .on("/query_vectors", failOnce(status, AdoptCommandIT::read));
         assertThat(adopt()).as("%s", err).isZero();
         assertThat(storedIds).isEqualTo(LIVE_IDS);
     }
@@ -190,13 +265,30 @@ class AdoptCommandIT {
     }
 
     private static Response read(Request request) {
-        List<Integer> ids = ids(request, "id");
-        return ok(
-                "item",
-                List.of(
-                        ids.stream().map(id -> List.of(id)).toList(),
-                        ids,
-                        ids.stream().map(id -> Map.of("n", id)).toList()));
+        return page(
+                request,
+                LIVE_IDS,
+                ids ->
+                        List.of(
+                                ids.stream().map(id -> List.of(id)).toList(),
+                                ids,
+                                ids.stream().map(id -> Map.of("n", id)).toList()));
+    }
+
+    private static Response page(
+            Request request, List<Integer> ids, Function<List<Integer>, Object> result) {
+        JsonNode body = JSON.readTree(request.text());
+        int from = body.has("cursor") ? body.path("cursor").asInt() : 0;
+        int to = Math.min(ids.size(), from + body.path("limit").asInt());
+        var params = new HashMap<String, Object>();
+        params.put("result", result.apply(ids.subList(from, to)));
+        params.put("attachments", Collections.nCopies(to - from, Map.of()));
+        if (to < ids.size()) params.put("next_cursor", Integer.toString(to));
+        return Response.ok(JSON.writeValueAsString(params));
+    }
+
+    private static Response plain(String body) {
+        return new Response(200, body.getBytes(StandardCharsets.UTF_8));
     }
 
     private Response add(Request request) {

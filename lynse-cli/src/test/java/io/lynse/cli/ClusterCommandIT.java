@@ -3,7 +3,6 @@ package io.lynse.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.cli.demo.StubCoordinator;
-import io.lynse.cli.demo.StubCoordinator.Request;
 import io.lynse.cli.demo.StubCoordinator.Response;
 
 import org.junit.jupiter.api.AfterEach;
@@ -19,8 +18,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 class ClusterCommandIT {
@@ -133,50 +130,6 @@ class ClusterCommandIT {
                                         "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":true}")
                                 .map(JsonMapper.shared()::readTree)
                                 .toList());
-    }
-
-    /**
-     * {@code /add} is retried only if the response shows that nothing was written. The other
-     * requests are idempotent, so they are also retried after a 504.
-     */
-    @Test
-    void adoptRetriesOnlyWhenItIsSafe() throws IOException {
-        try (var node = new StubCoordinator()) {
-            node.on("/list_databases", _ -> Response.ok("{\"databases\":[\"db\"]}"))
-                    .on("/show_collections", _ -> Response.ok("{\"collections\":[\"c\"]}"))
-                    .on("/get_collection_config", _ -> Response.ok("{\"config\":{\"dim\":1}}"))
-                    .on("/list_deleted_ids", _ -> Response.ok("{\"ids\":[]}"))
-                    .on("/query", _ -> Response.ok("{\"result\":[7]}"))
-                    .on("/read_by_only_id", _ -> Response.ok("{\"item\":[[[1]],[7],[{}]]}"))
-                    .on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-L2\"}"));
-            coordinator
-                    .on("/query", _ -> Response.ok("{\"result\":[]}"))
-                    .on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-IP\"}"));
-            List<String> changes =
-                    List.of("/create_database", "/required_collection", "/add", "/build_index");
-            for (String change : changes) {
-                coordinator.on(change, failOnce(change.equals("/add") ? 503 : 504));
-            }
-            assertThat(run("adopt", node.uri().toString())).as("%s", err).isZero();
-            assertThat(
-                            coordinator.requests().stream()
-                                    .map(Request::path)
-                                    .filter(changes::contains)
-                                    .toList())
-                    .isEqualTo(
-                            changes.stream().flatMap(change -> Stream.of(change, change)).toList());
-
-            coordinator.on("/add", failOnce(504));
-            assertThat(run("adopt", node.uri().toString())).isEqualTo(1);
-        }
-    }
-
-    private static Function<Request, Response> failOnce(int status) {
-        var failed = new AtomicBoolean();
-        return _ ->
-                failed.getAndSet(true)
-                        ? Response.ok("{}")
-                        : Response.error(status, "{\"error\":\"not now\"}");
     }
 
     @Test

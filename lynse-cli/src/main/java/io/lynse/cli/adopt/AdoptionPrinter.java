@@ -1,10 +1,8 @@
 package io.lynse.cli.adopt;
 
-import io.lynse.cli.client.Target;
-
 import java.io.PrintWriter;
 
-/** Prints one result line per collection, and at most one progress line per percent of its rows. */
+/** Prints the results, and at most one progress line per percent of a collection or a stream. */
 public final class AdoptionPrinter implements Adoption.Listener {
 
     private static final int NONE = -1;
@@ -19,33 +17,52 @@ public final class AdoptionPrinter implements Adoption.Listener {
     }
 
     @Override
-    public void onProgress(Target collection, long rowsDone, long rowsTotal) {
-        long percent = 100 * rowsDone / rowsTotal;
+    public void onProgress(String subject, String kind, long done, long total) {
+        long percent = Math.min(100, 100 * done / total);
         if (percent == printedPercent) return;
         printedPercent = percent;
-        progress.printf(
-                "copying %s/%s: %,d of %,d rows (%d%%)%n",
-                collection.database(), collection.collection(), rowsDone, rowsTotal, percent);
-        progress.flush();
+        progress.printf("copying %s: %,d of %,d %s (%d%%)%n", subject, done, total, kind, percent)
+                .flush();
     }
 
     @Override
-    public void onIndexBuild(Target collection, String indexMode) {
-        progress.printf(
-                "indexing %s/%s: %s%n", collection.database(), collection.collection(), indexMode);
-        progress.flush();
+    public void onIndexBuild(String subject, String indexMode) {
+        progress.printf("indexing %s: %s%n", subject, indexMode).flush();
     }
 
     @Override
-    public void onAdopted(Adoption.Adopted result) {
+    public void onWarning(String subject, String message) {
+        progress.printf("warning: %s: %s%n", subject, message).flush();
+    }
+
+    @Override
+    public void onCollection(String subject, long copied, long existing, long deleted) {
         printedPercent = NONE;
         results.printf(
-                "%s/%s: %,d rows copied, %,d already present, %,d deleted rows skipped%n",
-                result.collection().database(),
-                result.collection().collection(),
-                result.copied(),
-                result.existing(),
-                result.deleted());
-        results.flush();
+                        "%s: %,d rows copied, %,d already present, %,d deleted rows skipped%n",
+                        subject, copied, existing, deleted)
+                .flush();
+    }
+
+    @Override
+    public void onStream(String subject, long copied, long existing) {
+        printedPercent = NONE;
+        results.printf("%s: %,d events copied, %,d already present%n", subject, copied, existing)
+                .flush();
+    }
+
+    @Override
+    public void onVerified(Comparison counts) {
+        results.printf(
+                "%s %s: %,d %s in the source, %,d in the destination",
+                counts.agrees() ? "verified" : "MISMATCH in",
+                counts.subject(),
+                counts.source(),
+                counts.kind(),
+                counts.destination());
+        if (counts.missing() > 0) results.printf(", %,d missing", counts.missing());
+        if (counts.duplicates() > 0) results.printf(", %,d duplicates", counts.duplicates());
+        if (counts.others() > 0) results.printf(", %,d only in the destination", counts.others());
+        results.printf("%n").flush();
     }
 }

@@ -35,6 +35,11 @@ public final class HttpStatusException extends RuntimeException {
         return status == 502;
     }
 
+    /** Returns whether the server rejected the request as invalid. */
+    public boolean isBadRequest() {
+        return status == 400;
+    }
+
     /** Returns whether the status is 404. The route or the named object may be missing. */
     public boolean isNotFound() {
         return status == 404;

@@ -46,7 +46,8 @@ public final class LogsClient implements AutoCloseable {
     /** The native ingest routes. */
     public enum IngestRoute {
         LINES("/ingest/raw", "text/plain; charset=utf-8"),
-        ITEMS("/ingest", "application/json");
+        ITEMS("/ingest", "application/json"),
+        VERBATIM("/ingest?verbatim=true", "application/json");
 
         private final String path;
         private final String contentType;

@@ -33,8 +33,8 @@ import javax.net.ssl.SSLContext;
  * A client for the public HTTP API of a coordinator or a node. It is thread-safe: each concurrent
  * call uses its own keep-alive connection.
  *
- * <p>Calls throw {@link HttpStatusException} if the status is not 200, and {@link LynseUnreachable}
- * if no response arrives.
+ * <p>Calls throw {@link HttpStatusException} if the status is not 200 or 204, and {@link
+ * LynseUnreachable} if no response arrives.
  */
 public final class LynseClient implements AutoCloseable {
 
@@ -147,6 +147,16 @@ public final class LynseClient implements AutoCloseable {
     /** Posts a JSON body and returns the unparsed response. */
     public byte[] callForBytes(String path, Map<String, ?> body) {
         return exchange(json(path, JSON.writeValueAsString(body)));
+    }
+
+    /** Returns the unparsed response of a GET route, which is empty if the status is 204. */
+    public byte[] getBytes(String path) {
+        return exchange(request(path).GET().build());
+    }
+
+    /** Posts a binary body and returns the unparsed response. */
+    public byte[] postBytes(String path, byte[] body) {
+        return exchange(binary(path, body));
     }
 
     /** Posts a write. If the same request is sent again with this key, it is applied only once. */
@@ -313,7 +323,7 @@ public final class LynseClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new LynseUnreachable(base, interrupted);
         }
-        if (response.statusCode() != 200) {
+        if (response.statusCode() != 200 && response.statusCode() != 204) {
             throw new HttpStatusException(
                     request.uri().getPath(),
                     response.statusCode(),

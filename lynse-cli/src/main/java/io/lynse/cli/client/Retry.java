@@ -29,7 +29,7 @@ public final class Retry {
     }
 
     /** Like {@link #run}, but returns the result of the call that succeeds. */
-    static <T> T get(Predicate<HttpStatusException> retryable, Supplier<T> call) {
+    public static <T> T get(Predicate<HttpStatusException> retryable, Supplier<T> call) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {

@@ -55,7 +55,16 @@ public final class BatchSender {
     IngestResult send(IngestRoute route, byte[] batch, @Nullable String lineContext) {
         var batchHeaders = new HashMap<>(headers);
         if (lineContext != null) batchHeaders.put(LogsClient.LINE_CONTEXT_HEADER, lineContext);
-        String key = UUID.randomUUID().toString();
+        return sendWithKey(route, batch, batchHeaders, UUID.randomUUID().toString());
+    }
+
+    /** Sends a JSON array of events in the form in which a query returns them. */
+    public IngestResult sendVerbatim(byte[] events, String idempotencyKey) {
+        return sendWithKey(IngestRoute.VERBATIM, events, headers, idempotencyKey);
+    }
+
+    private IngestResult sendWithKey(
+            IngestRoute route, byte[] batch, Map<String, String> batchHeaders, String key) {
         long deadlineNanos = 0;
         long backoffMillis = BACKOFF_MILLIS_MIN;
         for (boolean first = true; ; first = false) {

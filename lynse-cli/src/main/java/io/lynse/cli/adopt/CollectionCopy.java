@@ -1,0 +1,238 @@
+package io.lynse.cli.adopt;
+
+import static io.lynse.cli.adopt.CollectionReader.BLOBS;
+import static io.lynse.cli.adopt.CollectionReader.ROWS;
+import static io.lynse.cli.adopt.CollectionReader.SPARSE_VECTORS;
+import static io.lynse.cli.adopt.CollectionReader.namedVectors;
+
+import io.lynse.cli.client.HttpStatusException;
+import io.lynse.cli.client.LynseClient;
+import io.lynse.cli.client.Target;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Copies the rows, attached vectors and blobs that a collection of the destination lacks. */
+final class CollectionCopy {
+    private static final String MAIN_VECTOR = "default";
+
+    private final Endpoint destination;
+    private final Target collection;
+    private final String name;
+    private final Adoption.Listener listener;
+    private final CollectionReader from;
+    private final CollectionReader to;
+    private long rowsRead;
+    private long rowsCopied;
+
+    /** Creates the collection in the destination, unless it exists. */
+    CollectionCopy(
+            Endpoint source, Endpoint destination, Target collection, Adoption.Listener listener) {
+        this.destination = destination;
+        this.collection = collection;
+        this.name = collection.database() + "/" + collection.collection();
+        this.listener = listener;
+        from = new CollectionReader(source, collection);
+        Map<String, Object> body = body(Map.of());
+        for (String property : List.of("dim", "dtypes", "description")) {
+            if (from.config().hasNonNull(property)) body.put(property, from.config().get(property));
+        }
+        destination.call("/required_collection", body);
+        to = new CollectionReader(destination, collection);
+    }
+
+    void run() {
+        JsonNode stats = from.stats();
+        long total = stats.path("n_live").asLong();
+        Map<String, JsonNode> fields = from.vectorFields();
+        createFields(fields);
+        try (var present = new HashCounts()) {
+            // A row that was deleted in the destination stays deleted.
+            to.readInventory(true, (kind, id) -> present.add(item(kind, id)));
+            if (total > 0) listener.onProgress(name, ROWS, 0, total);
+            from.readRows(
+                    page -> {
+                        copyRows(page, present);
+                        copyAttachments(page, present);
+                        if (total > 0) listener.onProgress(name, ROWS, rowsRead, total);
+                    });
+            from.readBlobKeys(
+                    key -> {
+                        if (!present.take(item(BLOBS, key))) copyBlob(key.stringValue());
+                    });
+        }
+        to.vectorFields()
+                .forEach(
+                        (field, chosen) -> {
+                            if (fields.containsKey(field)) copyIndex(fields.get(field), chosen);
+                        });
+        listener.onCollection(
+                name, rowsCopied, rowsRead - rowsCopied, stats.path("n_tombstoned").asLong());
+    }
+
+    /** Reads the ids of both sides again, and compares them. */
+    List<Comparison> verify() {
+        var inSource = new LinkedHashMap<String, Long>();
+        var inDestination = new HashMap<String, Long>();
+        var missing = new HashMap<String, Long>();
+        inSource.put(ROWS, 0L);
+        try (var present = new HashCounts()) {
+            to.readInventory(
+                    true,
+                    (kind, id) -> {
+                        inDestination.merge(kind, 1L, Long::sum);
+                        present.add(item(kind, id));
+                    });
+            from.readInventory(
+                    false,
+                    (kind, id) -> {
+                        inSource.merge(kind, 1L, Long::sum);
+                        if (!present.take(item(kind, id))) missing.merge(kind, 1L, Long::sum);
+                    });
+        }
+        inDestination.keySet().forEach(kind -> inSource.putIfAbsent(kind, 0L));
+        var comparisons = new ArrayList<Comparison>();
+        inSource.forEach(
+                (kind, count) ->
+                        comparisons.add(
+                                new Comparison(
+                                        name,
+                                        kind,
+                                        count,
+                                        inDestination.getOrDefault(kind, 0L),
+                                        missing.getOrDefault(kind, 0L),
+                                        0)));
+        return comparisons;
+    }
+
+    private void createFields(Map<String, JsonNode> fields) {
+        Map<String, JsonNode> existing = to.vectorFields();
+        fields.forEach(
+                (field, definition) -> {
+                    if (existing.containsKey(field)) return;
+                    Map<String, Object> body = body(Map.of("field_name", field));
+                    body.put("dim", definition.path("dimension"));
+                    body.put("dtypes", definition.path("dtypes"));
+                    body.put("index_mode", definition.path("index_mode"));
+                    destination.call("/create_vector_field", body);
+                });
+    }
+
+    private void copyRows(JsonNode page, HashCounts present) {
+        JsonNode triple = page.path("result");
+        JsonNode ids = triple.path(1);
+        List<Integer> rows =
+                IntStream.range(0, ids.size())
+                        .filter(row -> !present.take(item(ROWS, ids.get(row))))
+                        .boxed()
+                        .toList();
+        rowsRead += ids.size();
+        rowsCopied += rows.size();
+        if (rows.isEmpty()) return;
+        write(
+                "/add",
+                Map.of(
+                        "vectors", rows.stream().map(triple.path(0)::get).toList(),
+                        "ids", rows.stream().map(ids::get).toList(),
+                        "fields", rows.stream().map(triple.path(2)::get).toList()));
+    }
+
+    private void copyAttachments(JsonNode page, HashCounts present) {
+        attach(
+                page,
+                present,
+                SPARSE_VECTORS,
+                "/add_sparse_vectors",
+                Map.of(),
+                a -> a.path("sparse"));
+        List<String> fields =
+                page.path("attachments")
+                        .valueStream()
+                        .flatMap(attached -> attached.path("named").propertyNames().stream())
+                        .distinct()
+                        .toList();
+        for (String field : fields) {
+            attach(
+                    page,
+                    present,
+                    namedVectors(field),
+                    "/add_named_vectors",
+                    Map.of("field_name", field),
+                    attached -> attached.path("named").path(field));
+        }
+    }
+
+    private void attach(
+            JsonNode page,
+            HashCounts present,
+            String kind,
+            String path,
+            Map<String, ?> options,
+            Function<JsonNode, JsonNode> vectorOf) {
+        var ids = new ArrayList<JsonNode>();
+        var vectors = new ArrayList<JsonNode>();
+        for (int row = 0; row < page.path("attachments").size(); row++) {
+            JsonNode id = page.path("result").path(1).get(row);
+            JsonNode vector = vectorOf.apply(page.path("attachments").get(row));
+            if (vector.isMissingNode() || present.take(item(kind, id))) continue;
+            ids.add(id);
+            vectors.add(vector);
+        }
+        if (ids.isEmpty()) return;
+        var body = new HashMap<String, Object>(options);
+        body.put("ids", ids);
+        body.put("vectors", vectors);
+        write(path, body);
+    }
+
+    private void write(String path, Map<String, ?> body) {
+        // After a 504 the data may exist, and a retry would be rejected.
+        destination.call(path, body(body), HttpStatusException::isTemporary);
+    }
+
+    private void copyBlob(String key) {
+        byte[] content = from.readBlob(key);
+        String path = "/write_blob?" + to.blobQuery(key);
+        destination.retry(() -> destination.client().postBytes(path, content));
+    }
+
+    private void copyIndex(JsonNode sourceField, JsonNode destinationField) {
+        String field = sourceField.path("name").stringValue();
+        boolean isMain = field.equals(MAIN_VECTOR);
+        String subject = isMain ? name : name + ", field " + field;
+        Index wanted = Index.of(sourceField);
+        Index existing = Index.of(destinationField);
+        Index chosen = wanted.chooseForDestination(existing, isMain, rowsRead > 0);
+        if (!chosen.equals(existing)) {
+            Map<String, Object> body =
+                    body(Map.of("index_mode", chosen.mode(), "params", chosen.params()));
+            if (!isMain) body.put("field_name", field);
+            listener.onIndexBuild(subject, chosen.mode());
+            destination.call(isMain ? "/build_index" : "/build_vector_field_index", body);
+        }
+        if (!chosen.equals(wanted)) {
+            listener.onWarning(
+                    subject,
+                    "the index is %s in the source, but %s in the destination"
+                            .formatted(wanted, chosen));
+        }
+    }
+
+    /** The JSON text of an id distinguishes 5 from "5". */
+    private static String item(String kind, JsonNode id) {
+        return kind + ":" + id;
+    }
+
+    private Map<String, Object> body(Map<String, ?> options) {
+        Map<String, Object> body = LynseClient.requestBody(collection);
+        body.putAll(options);
+        return body;
+    }
+}
