@@ -60,7 +60,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>SimulationPropertyTest,HostSimulationPropertyTest,BucketSimulationPropertyTest</test>
+        <test>SimulationPropertyTest,HostSimulationPropertyTest,BucketSimulationPropertyTest,MembershipSimulationPropertyTest,RetentionSimulationPropertyTest</test>
       </properties>
     </profile>
     <!-- mvn -Plinearizability -Dlynse.seeds=10 -Dlynse.seed=1 verify -->

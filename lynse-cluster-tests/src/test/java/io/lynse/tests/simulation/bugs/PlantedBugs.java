@@ -6,6 +6,10 @@ import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.bucket.BucketBug;
 import io.lynse.tests.simulation.bucket.BucketSimulation;
 import io.lynse.tests.simulation.hosts.HostSimulation;
+import io.lynse.tests.simulation.membership.MembershipBug;
+import io.lynse.tests.simulation.membership.MembershipSimulation;
+import io.lynse.tests.simulation.retention.RetentionBug;
+import io.lynse.tests.simulation.retention.RetentionSimulation;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -95,6 +99,14 @@ final class PlantedBugs {
         ALL.put("noFloor", DiskBugs.NoFloor::new);
         ALL.put("removedBeforeInSync", PlacementBugs.RemovedBeforeInSync::new);
         ALL.put("memberNameReused", PlacementBugs.MemberNameReused::new);
+        ALL.put("expireByOwnFile", RetentionBugs.ExpireByOwnFile::new);
+        ALL.put("expireByOwnClock", RetentionBugs.ExpireByOwnClock::new);
+        ALL.put("stampByOwnClock", RetentionBugs.StampByOwnClock::new);
+        ALL.put("stoppedNodesIgnored", RetentionBugs.StoppedNodesIgnored::new);
+        ALL.put("drainIgnoresVote", MembershipBugs.DrainIgnoresVote::new);
+        ALL.put("seedsOverCache", MembershipBugs.SeedsOverCache::new);
+        ALL.put("leaveWithEvents", MembershipBugs.LeaveWithEvents::new);
+        ALL.put("placeWithoutSpace", MembershipBugs.PlaceWithoutSpace::new);
         ALL.put("unfencedPublish", BucketBugs.UnfencedPublish::new);
         ALL.put("uploadBeforeInherited", BucketBugs.UploadBeforeInherited::new);
         ALL.put("deleteBeforeCommit", BucketBugs.DeleteBeforeCommit::new);
@@ -108,6 +120,10 @@ final class PlantedBugs {
         PlantedBug bug = Objects.requireNonNull(ALL.get(name)).get();
         if (bug instanceof PlacementBugs.OnHosts) {
             HostSimulation.run(seed, bug, false);
+        } else if (bug instanceof RetentionBug retentionBug) {
+            RetentionSimulation.run(seed, retentionBug, false);
+        } else if (bug instanceof MembershipBug membershipBug) {
+            MembershipSimulation.run(seed, membershipBug, false);
         } else if (bug instanceof BucketBug bucketBug) {
             BucketSimulation.run(seed, bucketBug, false);
         } else {

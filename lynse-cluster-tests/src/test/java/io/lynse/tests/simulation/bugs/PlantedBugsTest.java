@@ -124,6 +124,17 @@ class PlantedBugsTest {
                     arguments("noFloor", 38, "a member on an outdated disk is never the primary"),
                     arguments("removedBeforeInSync", 5, "no move lowers the in-sync count"),
                     arguments("memberNameReused", 1, "no false rollback is detected"),
+                    arguments("expireByOwnFile", 1, "no event expires early"),
+                    arguments("expireByOwnClock", 1, "no event expires early"),
+                    arguments("stampByOwnClock", 1, "no event expires early"),
+                    arguments(
+                            "stoppedNodesIgnored",
+                            3,
+                            "only a change in all files changes the retention"),
+                    arguments("drainIgnoresVote", 18, "the metadata quorum is never lost"),
+                    arguments("seedsOverCache", 2, "a node with data can restart"),
+                    arguments("leaveWithEvents", 2, "no acknowledged write is lost"),
+                    arguments("placeWithoutSpace", 1, "a member is placed only where it fits"),
                     arguments("unfencedPublish", 1, "the restore point never goes back"),
                     arguments("uploadBeforeInherited", 1, "the restore point never goes back"),
                     arguments(

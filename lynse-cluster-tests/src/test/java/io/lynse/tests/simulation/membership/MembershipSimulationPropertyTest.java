@@ -1,0 +1,41 @@
+package io.lynse.tests.simulation.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.lynse.tests.simulation.SeedRuns;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that no mistake of an operator strands data. {@link SeedRuns} has the options. */
+class MembershipSimulationPropertyTest {
+
+    @Test
+    void noInvariantIsViolated() {
+        SeedRuns.assertAllPass(
+                "membership",
+                30,
+                MembershipSimulation.Count.class,
+                (seed, trace) ->
+                        MembershipSimulation.run(seed, new MembershipBug(), trace).counts());
+    }
+
+    /** In these seeds, two wiped seeds form a second cluster, and one of them is no voter of it. */
+    @ParameterizedTest
+    @ValueSource(longs = {49, 146})
+    void aHostOfASecondClusterGetsNoVote(long seed) {
+        assertThatNoException()
+                .isThrownBy(() -> MembershipSimulation.run(seed, new MembershipBug(), false));
+    }
+
+    @Test
+    void runIsDeterministic() {
+        assertThat(hash(1)).isEqualTo(hash(1)).isNotEqualTo(hash(2));
+    }
+
+    private static long hash(long seed) {
+        return MembershipSimulation.run(seed, new MembershipBug(), false).world.hash();
+    }
+}
