@@ -108,13 +108,13 @@
         <test>ContainersRun</test>
       </properties>
     </profile>
-    <!-- mvn -Pupgrade -Dlynse.previous-release="$(.ci/previous-release)" verify -->
+    <!-- .ci/full upgrade, which passes the directories of the previous releases -->
     <profile>
       <id>upgrade</id>
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>UpgradeRun</test>
+        <test>UpgradeRun,EqualNodeUpgradeRun</test>
       </properties>
     </profile>
     <!-- mvn -Pcosts verify -->

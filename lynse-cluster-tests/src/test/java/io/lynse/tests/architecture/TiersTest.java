@@ -31,7 +31,7 @@ class TiersTest {
     private static final Pattern TAG =
             Pattern.compile("(?m)^\\s*(?:@\\w+\\s+)*@Tag\\(\"([^\"]*)\"\\)");
     private static final Pattern PROFILE =
-            Pattern.compile("(?s)<id>([\\w-]+)</id>.*?<test>(\\w+)</test>");
+            Pattern.compile("(?s)<id>([\\w-]+)</id>.*?<test>([\\w,]+)</test>");
 
     @Test
     void everyTestClassRunsInATier() throws IOException {
@@ -94,7 +94,7 @@ class TiersTest {
         return PROFILE.matcher(pom.substring(pom.indexOf("<profiles>")))
                 .results()
                 .filter(profile -> script.contains(" -P" + profile.group(1) + " "))
-                .map(profile -> profile.group(2))
+                .flatMap(profile -> Stream.of(profile.group(2).split(",")))
                 .collect(toSet());
     }
 

@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Writes, reads and searches each collection in threads of their own, and records every failure.
- */
+/** Writes and reads collections and streams in threads of their own, and records every failure. */
 final class ContinuousLoad implements AutoCloseable {
     /** Leaves processor time for the nodes that start. */
     private static final Duration PAUSE = Duration.ofMillis(40);
@@ -26,7 +24,11 @@ final class ContinuousLoad implements AutoCloseable {
     private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean running = true;
 
-    ContinuousLoad(List<NumberedRows> collections) {
+    ContinuousLoad(List<NumberedRows> collections, List<NumberedLogs> streams) {
+        for (NumberedLogs logs : streams) {
+            repeat(() -> logs.ingest(4));
+            repeat(logs::query);
+        }
         for (NumberedRows rows : collections) {
             repeat(() -> rows.add(4));
             repeat(rows::read);

@@ -33,8 +33,8 @@ final class MixedCluster implements AutoCloseable {
             if (this == CURRENT) return Repository.root();
             return Path.of(
                     Objects.requireNonNull(
-                            System.getProperty("lynse.previous-release"),
-                            "lynse.previous-release is not set; run .ci/full upgrade"));
+                            System.getProperty("lynse.release-0.1.0"),
+                            "lynse.release-0.1.0 is not set; run .ci/full upgrade"));
         }
     }
 

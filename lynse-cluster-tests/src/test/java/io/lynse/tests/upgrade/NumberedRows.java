@@ -97,6 +97,12 @@ final class NumberedRows {
                 .isGreaterThan(37);
     }
 
+    /** Verifies the first rows, which a backup must contain. */
+    void verifyFirst(int count) throws IOException {
+        List<Integer> ids = IntStream.range(0, count).boxed().toList();
+        assertRows(client.call("/query_vectors", request(Map.of("filter_ids", ids))), ids);
+    }
+
     int count() {
         return acknowledged;
     }

@@ -3,6 +3,7 @@ package io.lynse.tests.upgrade;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 
 import tools.jackson.databind.JsonNode;
 
@@ -24,9 +25,15 @@ final class RoundRobin {
 
     /** Sends a request that must succeed to the next server. */
     JsonNode call(String path, Map<String, ?> body) throws IOException {
+        var headers = Map.of("Content-Type", "application/json");
+        return send(path, headers, Api.JSON.writeValueAsBytes(body)).params();
+    }
+
+    /** Posts any body to the next server. The request must succeed. */
+    ApiResponse send(String path, Map<String, String> headers, byte[] body) throws IOException {
         Api server = acquire();
         try {
-            return server.post(path, body).orFail(server.base() + path).params();
+            return server.send("POST", path, headers, body).orFail(server.base() + path);
         } finally {
             release(server);
         }

@@ -96,7 +96,7 @@ class UpgradeRun {
             NumberedRows flat = collections.getFirst();
             NumberedRows graph = collections.getLast();
 
-            try (var load = new ContinuousLoad(collections)) {
+            try (var load = new ContinuousLoad(collections, List.of())) {
                 // Each release coordinates shard nodes of the other.
                 restart(cluster, load, CURRENT, "b", "x");
                 assertNewFeaturesAreRefused(cluster, flat);

@@ -1,0 +1,155 @@
+package io.lynse.tests.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.testkit.http.Api;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A log stream with the events 0, 1, 2 and so on. An event's content is a function of its number,
+ * so every result can be verified. One thread may ingest while others query.
+ */
+final class NumberedLogs {
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final int HOSTS = 5;
+    private static final int ERROR_EVERY = 3;
+    private static final int PAGE = 7;
+
+    /** The ingest route, whose name is also the name of the stream. */
+    enum Protocol {
+        RAW,
+        BULK
+    }
+
+    private final RoundRobin client;
+    private final Protocol protocol;
+    private volatile int acknowledged;
+
+    NumberedLogs(RoundRobin client, Protocol protocol) {
+        this.client = client;
+        this.protocol = protocol;
+    }
+
+    /** Ingests new events. Every event must be accepted. */
+    void ingest(int count) throws IOException {
+        int first = acknowledged;
+        switch (protocol) {
+            case RAW -> sendRaw(first, first + count);
+            case BULK -> assertThat(sendBulk(first, first + count)).containsOnly(201);
+        }
+        acknowledged = first + count;
+    }
+
+    /** Sends lines with an {@code Idempotency-Key} that depends only on the range. */
+    void sendRaw(int from, int to) throws IOException {
+        String lines =
+                IntStream.range(from, to)
+                        .mapToObj(NumberedLogs::line)
+                        .collect(Collectors.joining("\n"));
+        var headers = Map.of("X-Index", protocol.name(), "Idempotency-Key", from + "-" + to);
+        JsonNode response = send("/api/v1/ingest/raw", headers, lines);
+        assertThat(response.at("/data/accepted").asInt()).isEqualTo(to - from);
+    }
+
+    /** Sends documents whose {@code _id} is their number, and returns the status of each. */
+    List<Integer> sendBulk(int from, int to) throws IOException {
+        String items =
+                IntStream.range(from, to)
+                        .mapToObj(n -> "{\"index\":{\"_id\":\"" + n + "\"}}\n" + line(n) + "\n")
+                        .collect(Collectors.joining());
+        var headers = Map.of("Content-Type", "application/x-ndjson");
+        JsonNode results = send("/" + protocol + "/_bulk", headers, items).path("items");
+        assertThat(results).hasSize(to - from);
+        return results.valueStream().map(item -> item.at("/index/status").asInt()).toList();
+    }
+
+    /** Verifies a filter, an aggregation and a page over the acknowledged events. */
+    void query() throws IOException {
+        int end = acknowledged;
+        assertThat(numbers("level=error \"paid\" n>=%d n<%d".formatted(end - 30, end), 100, 0))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(end - 30, end)
+                                .filter(n -> n % ERROR_EVERY == 0)
+                                .boxed()
+                                .toList());
+
+        String totals = "n<%d | stats count, sum(n), max(n) by host | sort host".formatted(end);
+        JsonNode rows = query(totals, 100, 0).path("rows");
+        assertThat(rows).hasSize(HOSTS);
+        for (int host = 0; host < HOSTS; host++) {
+            var expected =
+                    IntStream.iterate(host, n -> n < end, n -> n + HOSTS).summaryStatistics();
+            assertThat(rows.get(host).valueStream().skip(1).map(JsonNode::asLong))
+                    .as("%s: %s", totals, rows)
+                    .containsExactly(
+                            expected.getCount(), expected.getSum(), (long) expected.getMax());
+        }
+
+        int offset = end % 50;
+        assertThat(numbers("n<" + end, PAGE, end - PAGE - offset))
+                .isEqualTo(IntStream.range(end - PAGE - offset, end - offset).boxed().toList());
+        assertThat(numbers("n<" + end + " | sort -_time", PAGE, offset))
+                .isEqualTo(IntStream.range(0, PAGE).mapToObj(i -> end - 1 - offset - i).toList());
+    }
+
+    /** Verifies that every acknowledged event is stored once. No ingest may be running. */
+    void verifyAll() throws IOException {
+        assertThat(storedCount()).as("events of " + protocol).isEqualTo(acknowledged);
+        verifyFirst(acknowledged);
+    }
+
+    /** Verifies that each of the first events is stored once, with its line and its time. */
+    void verifyFirst(int count) throws IOException {
+        JsonNode events = query("n<" + count + " | sort n", 50_000, 0).path("events");
+        assertThat(events.size()).as("events of " + protocol).isEqualTo(count);
+        for (int n = 0; n < count; n++) {
+            assertThat(events.get(n).path("_raw").asString()).isEqualTo(line(n));
+            assertThat(Instant.parse(events.get(n).path("_time").asString())).isEqualTo(time(n));
+        }
+    }
+
+    int count() {
+        return acknowledged;
+    }
+
+    private int storedCount() throws IOException {
+        return query("| stats count", 1, 0).at("/rows/0/0").asInt();
+    }
+
+    private List<Integer> numbers(String search, int limit, int offset) throws IOException {
+        return query(search, limit, offset)
+                .path("events")
+                .valueStream()
+                .map(event -> event.path("n").asInt(-1))
+                .toList();
+    }
+
+    private JsonNode query(String search, int limit, int offset) throws IOException {
+        var body =
+                Map.of("q", "index=" + protocol + " " + search, "limit", limit, "offset", offset);
+        return send("/api/v1/query", Map.of(), Api.JSON.writeValueAsString(body)).path("data");
+    }
+
+    private JsonNode send(String path, Map<String, String> headers, String body)
+            throws IOException {
+        return client.send(path, headers, body.getBytes(StandardCharsets.UTF_8)).json();
+    }
+
+    private static Instant time(int n) {
+        return START.plusMillis(n);
+    }
+
+    private static String line(int n) {
+        return "{\"@timestamp\":\"%s\",\"host\":\"web-%d\",\"level\":\"%s\",\"n\":%d,\"msg\":\"order paid\"}"
+                .formatted(time(n), n % HOSTS, n % ERROR_EVERY == 0 ? "error" : "info", n);
+    }
+}
