@@ -178,6 +178,15 @@ public record QuorumHealth(
                 .toList();
     }
 
+    /**
+     * Omits the addresses at which another disk responds, because release 0.2.0 accepts any
+     * cluster's proposals.
+     */
+    List<NodeAddress> withDataInCallOrder() {
+        return new QuorumHealth(owners.stream().filter(owner -> !owner.lost()).toList(), followed)
+                .inCallOrder();
+    }
+
     public boolean isReplicated() {
         return owners.size() > 1;
     }

@@ -164,6 +164,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                         (owner, within) -> {
                             ClusterImage before = image();
                             OwnerClient.ReadResult held = owner.read(within);
+                            requireSameCluster(before, held.image());
                             return new Confirmed(
                                     before,
                                     held.position(),
@@ -173,6 +174,15 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                         });
         rollback.check(confirmed.before(), confirmed.image());
         return advance(now -> now.advanceTo(confirmed.position(), confirmed.image())).image();
+    }
+
+    /** A wiped seed at a voter's address may have formed a second cluster. */
+    private static void requireSameCluster(ClusterImage own, @Nullable ClusterImage read) {
+        if (read == null || read.clusterId().equals(own.clusterId())) return;
+        throw new LynseException(
+                new LynseError.Unavailable(
+                        "an owner stores the metadata of another cluster, " + read.clusterId(),
+                        BACKOFF_MAX));
     }
 
     /**
@@ -187,7 +197,9 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         rollback.throwIfDetected();
         var id = new OwnerClient.ProposalId(proposer, proposals.incrementAndGet());
         OwnerClient.ProposalResult committed =
-                callAnyOwner(deadline, (owner, within) -> owner.propose(id, command, within));
+                callAnyOwner(
+                        deadline,
+                        (owner, within) -> owner.propose(image().clusterId(), id, command, within));
         ImageFollower now =
                 await(
                         image -> image.position() >= committed.position(),
@@ -233,7 +245,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         while (true) {
             for (NodeAddress owner :
                     owners.health().hasQuorum()
-                            ? owners.health().inCallOrder()
+                            ? owners.health().withDataInCallOrder()
                             : List.<NodeAddress>of()) {
                 try {
                     return attempt.call(

@@ -137,7 +137,17 @@ public final class OwnerClient {
      *     or may still be
      */
     public ProposalResult propose(ProposalId id, Command command, Deadline deadline) {
+        return propose("", id, command, deadline);
+    }
+
+    /**
+     * Proposes a command that only an owner of the given cluster accepts. An empty id matches every
+     * cluster.
+     */
+    public ProposalResult propose(
+            String clusterId, ProposalId id, Command command, Deadline deadline) {
         return propose(
+                clusterId,
                 id,
                 OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build(),
                 deadline);
@@ -145,15 +155,17 @@ public final class OwnerClient {
 
     /** Proposes the initial image. Has no effect if the Raft group already has one. */
     public void form(ProposalId id, ClusterImage first, Deadline deadline) {
-        propose(id, OwnerEntry.newBuilder().setForm(ImageWire.image(first)).build(), deadline);
+        propose("", id, OwnerEntry.newBuilder().setForm(ImageWire.image(first)).build(), deadline);
     }
 
-    private ProposalResult propose(ProposalId id, OwnerEntry entry, Deadline deadline) {
+    private ProposalResult propose(
+            String clusterId, ProposalId id, OwnerEntry entry, Deadline deadline) {
         var request =
                 ProposeRequest.newBuilder()
                         .setProposerId(ByteString.copyFrom(id.proposer()))
                         .setProposalId(id.number())
                         .setEntry(entry)
+                        .setClusterId(clusterId)
                         .build();
         return call(
                 CallErrors.Kind.WRITE,

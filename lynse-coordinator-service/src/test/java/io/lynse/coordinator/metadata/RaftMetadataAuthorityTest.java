@@ -115,6 +115,40 @@ class RaftMetadataAuthorityTest {
         }
     }
 
+    @Test
+    void theImageOfAnotherClusterIsNeverAdopted() throws IOException {
+        owner.readImage =
+                ClusterImage.initial(
+                                "cluster-2",
+                                8,
+                                Durability.DEFAULT,
+                                List.copyOf(FIRST.groups().values()))
+                        .apply(SECOND);
+        Server server =
+                InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
+        try (var clients =
+                        ShardClients.overChannels(
+                                node -> InProcessChannelBuilder.forName(node.uri()).build());
+                var authority =
+                        new RaftMetadataAuthority(
+                                List.of(OWNER),
+                                List.of(OWNER),
+                                new ImageFollower(0, FIRST),
+                                new byte[16],
+                                node -> clients.at(node.uri()).owner(),
+                                StateFile.open(directory.resolve("cache.json")))) {
+            await().atMost(TIMEOUT).until(() -> authority.quorumHealth().hasQuorum());
+
+            assertThatThrownBy(
+                            () -> authority.confirmedImage(Deadline.after(Duration.ofMillis(300))))
+                    .isInstanceOf(LynseException.class);
+
+            assertThat(authority.image()).isEqualTo(FIRST);
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
     /** Simulates owners that were restored from an old backup. */
     @Test
     void rolledBackOwnersAreNotFollowedAndGetNoProposals() throws IOException {
@@ -311,6 +345,7 @@ class RaftMetadataAuthorityTest {
 
         final List<Long> watchPositions = new CopyOnWriteArrayList<>();
         final AtomicInteger pollsWithoutLeader = new AtomicInteger();
+        volatile ClusterImage readImage = FIRST.apply(SECOND);
         private final NodeAddress address;
         private @Nullable StreamObserver<WatchEvent> watching;
         private long sentPosition;
@@ -362,7 +397,7 @@ class RaftMetadataAuthorityTest {
             reply.onNext(
                     ReadImageReply.newBuilder()
                             .setPosition(7)
-                            .setImage(ImageWire.image(FIRST.apply(SECOND)))
+                            .setImage(ImageWire.image(readImage))
                             .build());
             reply.onCompleted();
         }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -110,6 +111,14 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
                         throw new LynseException(
                                 LynseError.invalid("proposer_id", "must have 16 bytes"));
                     }
+                    // Unavailable, so that the coordinator tries its other owners.
+                    otherCluster(request.getClusterId())
+                            .ifPresent(
+                                    reason -> {
+                                        throw new LynseException(
+                                                new LynseError.Unavailable(
+                                                        reason, Duration.ofSeconds(1)));
+                                    });
                     return owner.propose(
                             request.getProposerId().toByteArray(),
                             request.getProposalId(),
@@ -224,7 +233,11 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
                         new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
             }
             owner.requireLeader();
-            requireSameCluster(request.getClusterId());
+            otherCluster(request.getClusterId())
+                    .ifPresent(
+                            reason -> {
+                                throw new LynseException(new LynseError.Conflict(reason));
+                            });
             if (!call.isReady()) {
                 // Do not buffer events for a slow watcher. It receives the accumulated changes
                 // later.
@@ -237,19 +250,17 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         }
     }
 
-    private void requireSameCluster(String expectedClusterId) {
+    /** Returns why this node cannot serve the expected cluster, or empty if it can. */
+    private Optional<String> otherCluster(String expectedClusterId) {
         var image = owner.history().current().image();
         if (image == null
                 || expectedClusterId.isEmpty()
-                || expectedClusterId.equals(image.clusterId())) {
-            return;
-        }
-        throw new LynseException(
-                new LynseError.Conflict(
-                        "this node stores the metadata of cluster "
-                                + image.clusterId()
-                                + ", not of cluster "
-                                + expectedClusterId));
+                || expectedClusterId.equals(image.clusterId())) return Optional.empty();
+        return Optional.of(
+                "this node stores the metadata of cluster "
+                        + image.clusterId()
+                        + ", not of cluster "
+                        + expectedClusterId);
     }
 
     private static WatchEvent event(ImageHistory.Update update) {

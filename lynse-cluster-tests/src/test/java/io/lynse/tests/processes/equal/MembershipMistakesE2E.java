@@ -118,8 +118,20 @@ class MembershipMistakesE2E {
             eventually(() -> assertThat(seed.api().get("/readyz").status()).isEqualTo(503));
             ApiResponse rejected = second.send(BATCH, BATCH + 1, null);
             assertThat(rejected.status()).isEqualTo(503);
+            assertThat(EqualCluster.status(seed).path("nodes"))
+                    .as("the second cluster's nodes")
+                    .hasSize(1);
             assertThat(rejected.text()).contains(original, "cluster adopt");
             assertThat(second.stored()).isEqualTo(NumberedEvents.numbers(0, BATCH));
+
+            Node first = others.getFirst();
+            Result merge = lynse(cluster, "cluster", "adopt", seed.uri(), "--url", first.uri());
+            assertThat(merge.exitCode()).as(merge.output()).isZero();
+            seed.kill();
+            assertReadableAndWritable(wipe(seed).start().awaitReady());
+            assertThat(clusterId(seed)).isEqualTo(original);
+            assertThat(new NumberedEvents(seed.api(), "second").stored())
+                    .isEqualTo(NumberedEvents.numbers(0, BATCH));
         }
     }
 
