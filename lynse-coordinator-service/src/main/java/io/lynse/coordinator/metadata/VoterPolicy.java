@@ -26,6 +26,7 @@ import java.util.Map;
  *       is draining, is forgotten or has lost the META role.
  *   <li>The group grows to three voters from three META hosts on, and to five from five on.
  *   <li>A larger group shrinks to three voters if a voter's host is leaving and has no replacement.
+ *       Two voters shrink to one.
  * </ol>
  *
  * <p>Any other voter without a replacement stays, because removing it would not let the group
@@ -83,13 +84,15 @@ final class VoterPolicy {
                         : replaceOrGrow(current, states, staying, spares));
     }
 
-    /** Keeps three healthy voters, in as many zones as possible. */
+    /** Keeps three healthy voters, or one of two, in as many zones as possible. */
     private static @Nullable OwnerChange shrink(
             CommittedOwners current, Map<String, OwnerState> states, List<HostImage> eligible) {
         boolean allStay =
                 current.owners().stream()
                         .allMatch(voter -> eligible.stream().anyMatch(host -> isAt(host, voter)));
-        if (allStay || current.owners().size() <= SHRUNK_VOTERS) return null;
+        // Two voters remain if the replacement of a single voter was interrupted.
+        int target = current.owners().size() == 2 ? 1 : SHRUNK_VOTERS;
+        if (allStay || current.owners().size() <= target) return null;
         List<HostImage> healthy =
                 eligible.stream()
                         .filter(
@@ -98,9 +101,9 @@ final class VoterPolicy {
                                                 && OwnerCondition.of(voterAt(host), current, states)
                                                         instanceof OwnerCondition.Healthy)
                         .toList();
-        if (healthy.size() < SHRUNK_VOTERS) return null;
+        if (healthy.size() < target) return null;
         return OwnerChange.of(
-                current, byZoneSpread(healthy, List.of()).subList(0, SHRUNK_VOTERS), List.of());
+                current, byZoneSpread(healthy, List.of()).subList(0, target), List.of());
     }
 
     private static @Nullable OwnerChange replaceOrGrow(

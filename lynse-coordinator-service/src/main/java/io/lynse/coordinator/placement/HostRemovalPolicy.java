@@ -18,7 +18,7 @@ public final class HostRemovalPolicy {
 
     private HostRemovalPolicy() {}
 
-    /** A larger group of voters can shrink to this size. A smaller group keeps its size. */
+    /** A larger group of voters can shrink to this size. A smaller group needs one voter. */
     private static final int REPLICATED_VOTERS_MIN = 3;
 
     /** Returns why the host cannot be drained, or empty if it can. */
@@ -65,7 +65,7 @@ public final class HostRemovalPolicy {
                         .filter(other -> other.has(HostRole.META) && !other.draining())
                         .filter(other -> view.livenessOf(other) == HostLiveness.UP)
                         .count();
-        int needed = Math.min(voters.all().size(), REPLICATED_VOTERS_MIN);
+        int needed = voters.all().size() < REPLICATED_VOTERS_MIN ? 1 : REPLICATED_VOTERS_MIN;
         if (remaining >= needed) return Optional.empty();
         return Optional.of(
                 (voters.contains(host)

@@ -59,6 +59,7 @@ class VoterPolicyTest {
                     a wiped voter is repaired in place       | a b c     | a b c:wiped d               | a b +c2
                     a node of a second cluster gets no vote  | a b c     | a b c:second d              | unchanged
                     an even group is completed               | a b       | a b c:draining d            | a b +d
+                    an interrupted swap is completed         | a b       | a:draining b                | b
                     two hosts keep one voter                 | a         | a b                         | unchanged
                     three hosts get three voters             | a         | a b c                       | a +b +c
                     growth waits for responsive hosts        | a         | a b c:1                     | unchanged
