@@ -1,4 +1,6 @@
 package io.lynse.coordinator.recovery;
+import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.LeaseImage;
 
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
@@ -177,10 +179,19 @@ record SurvivorPlan(
                             + " becomes the only metadata voter. The cluster adds voters when meta"
                             + " nodes join.");
         return new SurvivorPlan(
-                image.recovered(), voter == null ? null : voter.uri(), refusals, losses, notes);
+                withNewLease(image.recovered()), voter == null ? null : voter.uri(), refusals, losses, notes);
     }
 
-    /** Only the newest membership counts, because removed voters keep their old logs. */
+    /**
+ * A cache has no lease, but running coordinators ignore a lease that is older than the one they
+ * have seen. The version exceeds every earlier lease epoch, because each recovery advances it.
+ */
+private static ClusterImage withNewLease(ClusterImage recovered) {
+var epoch = new LeaseEpoch(Math.max(recovered.lease().epoch().value(), recovered.metaEpoch()));
+return recovered.apply(new MetadataRecord.LeaseChanged(new LeaseImage(epoch, null, 0)));
+}
+
+/** Only the newest membership counts, because removed voters keep their old logs. */
     private static boolean hasQuorum(Collection<HostFinding.Survivor> survivors) {
         OwnerState newest =
                 survivors.stream()
