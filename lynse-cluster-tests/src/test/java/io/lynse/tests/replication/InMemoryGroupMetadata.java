@@ -48,7 +48,7 @@ final class InMemoryGroupMetadata implements GroupMetadata {
 
     @Override
     public synchronized CompletableFuture<ShardGroupImage> submitAndRead(
-            List<String> owners, ShardGroupId group, @Nullable Command command) {
+            String clusterId, List<String> owners, ShardGroupId group, @Nullable Command command) {
         if (unavailable) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the metadata is unavailable"));

@@ -1,10 +1,10 @@
 package io.lynse.coordinator.recovery;
-import io.lynse.metadata.LeaseEpoch;
-import io.lynse.metadata.LeaseImage;
 
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
+import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
@@ -179,19 +179,24 @@ record SurvivorPlan(
                             + " becomes the only metadata voter. The cluster adds voters when meta"
                             + " nodes join.");
         return new SurvivorPlan(
-                withNewLease(image.recovered()), voter == null ? null : voter.uri(), refusals, losses, notes);
+                withNewLease(image.recovered()),
+                voter == null ? null : voter.uri(),
+                refusals,
+                losses,
+                notes);
     }
 
     /**
- * A cache has no lease, but running coordinators ignore a lease that is older than the one they
- * have seen. The version exceeds every earlier lease epoch, because each recovery advances it.
- */
-private static ClusterImage withNewLease(ClusterImage recovered) {
-var epoch = new LeaseEpoch(Math.max(recovered.lease().epoch().value(), recovered.metaEpoch()));
-return recovered.apply(new MetadataRecord.LeaseChanged(new LeaseImage(epoch, null, 0)));
-}
+     * A cache has no lease, but running coordinators ignore a lease that is older than the one they
+     * have seen. The version exceeds every earlier lease epoch, because each recovery advances it.
+     */
+    private static ClusterImage withNewLease(ClusterImage recovered) {
+        var epoch =
+                new LeaseEpoch(Math.max(recovered.lease().epoch().value(), recovered.metaEpoch()));
+        return recovered.apply(new MetadataRecord.LeaseChanged(new LeaseImage(epoch, null, 0)));
+    }
 
-/** Only the newest membership counts, because removed voters keep their old logs. */
+    /** Only the newest membership counts, because removed voters keep their old logs. */
     private static boolean hasQuorum(Collection<HostFinding.Survivor> survivors) {
         OwnerState newest =
                 survivors.stream()

@@ -52,13 +52,14 @@ class SurvivorPlanTest {
     }
 
     @Test
-void theLeaseSkipsAheadAlthoughACacheHasNone() {
-SurvivorPlan plan = plan(IMAGE, LOST, LOST, survivor("c", log("c", EPOCH, 9)));
+    void theLeaseSkipsAheadAlthoughACacheHasNone() {
+        SurvivorPlan plan = plan(IMAGE, LOST, LOST, survivor("c", log("c", EPOCH, 9)));
 
-assertThat(plan.image().lease().epoch().value()).isGreaterThanOrEqualTo(1_000_000);
-}
+        assertThat(plan.image().lease().epoch().value()).isGreaterThanOrEqualTo(1_000_000);
+    }
 
-@Test void theCatalogAndTheFormatLevelAreKept() {
+    @Test
+    void theCatalogAndTheFormatLevelAreKept() {
         ClusterImage image =
                 IMAGE.apply(new MetadataRecord.DatabaseCreated("db"))
                         .apply(new MetadataRecord.FormatLevelRaised(3));

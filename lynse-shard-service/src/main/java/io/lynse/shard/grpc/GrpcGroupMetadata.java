@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.wire.CommandWire;
@@ -15,7 +16,6 @@ import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.ProposeRequest;
-import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -72,14 +72,14 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
 
     @Override
     public CompletableFuture<ShardGroupImage> submitAndRead(
-            List<String> owners, ShardGroupId group, @Nullable Command command) {
+            String clusterId, List<String> owners, ShardGroupId group, @Nullable Command command) {
         var result = new CompletableFuture<ShardGroupImage>();
         Thread.ofVirtual()
                 .name("ask-metadata")
                 .start(
                         () -> {
                             try {
-                                result.complete(requestBlocking(owners, group, command));
+                                result.complete(requestBlocking(clusterId, owners, group, command));
                             } catch (Throwable failed) {
                                 result.completeExceptionally(failed);
                             }
@@ -88,7 +88,7 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
     }
 
     private ShardGroupImage requestBlocking(
-            List<String> owners, ShardGroupId group, @Nullable Command command)
+            String clusterId, List<String> owners, ShardGroupId group, @Nullable Command command)
             throws InterruptedException {
         if (owners.isEmpty()) throw new IllegalStateException("no metadata owner is known");
         Deadline deadline = Deadline.after(TIMEOUT);
@@ -96,6 +96,7 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
             // Every owner gets the same proposal id, so the command is applied at most once.
             var request =
                     ProposeRequest.newBuilder()
+                            .setClusterId(clusterId)
                             .setProposerId(proposer)
                             .setProposalId(proposals.incrementAndGet())
                             .setEntry(
@@ -105,12 +106,20 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
             // Whether it is accepted or rejected, the result is read below.
             callAnyOwner(owners, deadline, owner -> owner.propose(request));
         }
-        ReadImageReply reply =
-                callAnyOwner(
-                        owners,
-                        deadline,
-                        owner -> owner.read(ReadImageRequest.getDefaultInstance()));
-        return ImageWire.image(reply.getImage()).group(group);
+        return callAnyOwner(owners, deadline, owner -> read(owner, clusterId)).group(group);
+    }
+
+    /**
+     * Fails like an unreachable owner if a wiped seed has formed a second cluster at the address.
+     */
+    private static ClusterImage read(
+            MetadataOwnerGrpc.MetadataOwnerBlockingStub owner, String clusterId) {
+        ClusterImage image =
+                ImageWire.image(owner.read(ReadImageRequest.getDefaultInstance()).getImage());
+        if (image.clusterId().equals(clusterId)) return image;
+        throw Status.FAILED_PRECONDITION
+                .withDescription("the node stores the metadata of cluster " + image.clusterId())
+                .asRuntimeException();
     }
 
     /** Returns the first successful response from any owner. */

@@ -33,6 +33,7 @@ final class MetadataRequests {
     private final GroupMetadata metadata;
     private final Consumer<Runnable> driverThread;
     private final Consumer<Event> events;
+    private String clusterId = "";
     private List<String> owners = List.of();
     private @Nullable Request next;
     private boolean inFlight;
@@ -55,7 +56,9 @@ final class MetadataRequests {
      * otherwise unchanged view can update them.
      */
     void updateOwners(GroupView view) {
-        if (!view.owners().isEmpty()) owners = view.owners();
+        if (view.owners().isEmpty()) return;
+        clusterId = view.clusterId();
+        owners = view.owners();
     }
 
     void submit(ShardGroupId group, @Nullable Command command) {
@@ -68,7 +71,7 @@ final class MetadataRequests {
         next = null;
         if (request == null) return;
         inFlight = true;
-        metadata.submitAndRead(owners, request.group(), request.command())
+        metadata.submitAndRead(clusterId, owners, request.group(), request.command())
                 .whenComplete(
                         (group, failure) -> driverThread.accept(() -> onResponse(group, failure)));
     }

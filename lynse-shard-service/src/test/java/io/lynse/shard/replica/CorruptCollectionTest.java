@@ -232,7 +232,7 @@ class CorruptCollectionTest {
                         membership,
                         new LocalStorageState(engine.storage(), rebuild),
                         (_, _, _) -> new BusyConnection(),
-                        (_, _, _) -> new CompletableFuture<>(),
+                        (_, _, _, _) -> new CompletableFuture<>(),
                         nanos::get);
     }
 

@@ -82,7 +82,7 @@ class ReplacedLogTest {
                         (_, _, _) -> {
                             throw new AssertionError("Unexpected connection attempt");
                         },
-                        (_, _, _) -> new CompletableFuture<>(),
+                        (_, _, _, _) -> new CompletableFuture<>(),
                         System::nanoTime);
         loop.start(member);
         var view =
