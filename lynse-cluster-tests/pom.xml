@@ -114,7 +114,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>UpgradeRun,EqualNodeUpgradeRun</test>
+        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun</test>
       </properties>
     </profile>
     <!-- mvn -Pcosts verify -->

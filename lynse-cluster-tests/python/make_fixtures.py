@@ -4,7 +4,7 @@
 Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
-attachments-cluster.zip or event-ids.zip. The default is all of them.
+attachments-cluster.zip, event-ids.zip or log-settings.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -14,6 +14,7 @@ It needs Linux and the Python standard library.
 import hashlib
 import json
 import random
+import shutil
 import struct
 import subprocess
 import sys
@@ -25,6 +26,7 @@ import urllib.request
 import zipfile
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -689,6 +691,53 @@ def make_event_ids(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"events": len(documents), "exchanges": [query], "bulk": "".join(documents)})
 
 
+def make_log_settings(servers: Servers, archive: Path) -> None:
+    """A standalone node and a cluster of one equal node, each after a clean stop and after a kill."""
+    port = EQUAL_NODE_PORTS["node-1"]
+    directories = {NODE_PORT: "node", port: "node-1"}
+    (servers.folder / "node-1.yaml").write_text(f"""\
+listen: "{HOST}:{port}"
+data_dir: "node-1"
+cluster:
+  node_id: "node-1"
+  roles: [meta, ingest, query]
+  seeds: ["{HOST}:{port + CLUSTER_PORT_OFFSET}"]
+  grpc_port: {port + CLUSTER_PORT_OFFSET}
+  groups: 1
+""")
+    lines = [log_line(number) for number in range(20)]
+
+    def start() -> None:
+        servers.launch(port, "server", "--config", "node-1.yaml", "--retention", "30d",
+                       "--cluster-partition-count", "8")
+        start_log_node(servers, "--retention", "30d")
+
+    def is_recorded(node: int, retention: str) -> bool:
+        data = json.loads(send(node, "/api/v1/cluster/retention"))["data"]
+        return bool(data["recorded"] and data["retention"] == retention)
+
+    def keep(state: str, retention: str, end: Callable[[], None]) -> None:
+        wait_until("the retention is recorded", lambda: all(is_recorded(node, retention) for node in directories))
+        end()
+        for name in directories.values():
+            shutil.copytree(servers.folder / name, servers.folder / state / name)
+
+    start()
+    for node in directories:
+        send(node, "/api/v1/ingest/raw", "\n".join(lines).encode(), None, {"X-Index": "app"})
+    keep("stopped", "30d", servers.stop)
+    require(any(servers.folder.glob("node-1/metadata/*/sm/*.md5")), "the node has no Raft snapshot")
+    start()
+    for node in directories:
+        request = {"retention": "90d", "confirm": True}
+        wait_until("the retention is set", partial(call, node, "/cluster/set-retention", request))
+    keep("killed", "90d", servers.kill)
+    for name in directories.values():
+        shutil.rmtree(servers.folder / name)
+    write_archive(servers.folder, archive, {"host": HOST, "port": port, "events": len(lines), "exchanges": [],
+                                            "partition_count": 8, "retention": {"stopped": "30d", "killed": "90d"}})
+
+
 def make_object_store(servers: Servers, archive: Path) -> None:
     """The backup, the restore point and the data directory hold three successive states."""
     def await_pending_uploads(count: int) -> None:
@@ -726,7 +775,7 @@ def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
               "attachments-node.zip": make_attachments_node, "attachments-cluster.zip": make_attachments_cluster,
-              "event-ids.zip": make_event_ids}
+              "event-ids.zip": make_event_ids, "log-settings.zip": make_log_settings}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)
