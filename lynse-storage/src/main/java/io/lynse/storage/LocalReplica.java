@@ -183,10 +183,18 @@ public final class LocalReplica implements AutoCloseable {
      *     incomplete
      */
     public SnapshotLease leaseSnapshot(NodeId receiverId) {
+        Store store = opened.store();
+        if (store != null) {
+            var corrupt = store.dataset.corruptCollections().firstEntry();
+            if (corrupt != null) throw snapshotUnavailable(corrupt.getValue());
+        }
         return leaseSnapshotFor("node " + receiverId);
     }
 
-    /** Like {@link #leaseSnapshot}, for a receiver that is not a node. */
+    /**
+     * Like {@link #leaseSnapshot}, for a receiver that is not a node. The snapshot can list corrupt
+     * log segments, so the caller must verify the checksums.
+     */
     public SnapshotLease leaseSnapshotFor(String receiver) {
         OpenedDirectory current = opened;
         RebuildMarker marker = current.rebuildMarker();

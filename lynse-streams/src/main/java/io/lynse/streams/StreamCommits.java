@@ -6,7 +6,6 @@ import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.disk.DiskFull;
-import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamCommit;
@@ -191,12 +190,10 @@ final class StreamCommits implements DatasetFiles {
     }
 
     private void requireTransferable(boolean complete) {
-        String reason = complete ? null : "the disk is too full to commit its log streams";
-        for (EventBlock block : table.blocks()) {
-            if (reason == null) reason = block.corruption();
-        }
-        if (reason != null)
-            throw StreamSnapshot.unavailable("this node cannot provide a snapshot: " + reason);
+        if (!complete)
+            throw StreamSnapshot.unavailable(
+                    "this node cannot provide a snapshot: the disk is too full to commit its log"
+                            + " streams");
     }
 
     @Override

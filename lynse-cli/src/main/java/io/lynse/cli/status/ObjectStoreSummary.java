@@ -42,6 +42,9 @@ final class ObjectStoreSummary {
         if (!error.isEmpty()) lines.add("  last error: " + error);
         JsonNode restore = status.path("restore");
         if (restore.isObject()) lines.add("restore: " + progress(restore));
+        int missing = restore.path("missing").size();
+        if (missing > 0)
+            lines.add("  data is missing from the restore (" + missing + "); see --verbose");
         return lines;
     }
 
@@ -53,6 +56,7 @@ final class ObjectStoreSummary {
     private static void addRestore(JsonNode restore, List<String> lines) {
         if (!restore.isObject()) return;
         lines.add("  restore            " + progress(restore));
+        restore.path("missing").forEach(loss -> lines.add("    missing: " + loss.asString("?")));
         for (JsonNode group : restore.path("groups")) {
             JsonNode until = group.path("complete_until");
             lines.add(

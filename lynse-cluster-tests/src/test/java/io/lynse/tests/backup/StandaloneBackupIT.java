@@ -38,6 +38,10 @@ class StandaloneBackupIT {
     }
 
     private Server start(String name, String sweepInterval) {
+        return start(name, sweepInterval, "node.id");
+    }
+
+    private Server start(String name, String sweepInterval, String claimAnchor) {
         return Server.node(
                 directory.resolve(name),
                 "127.0.0.1",
@@ -48,7 +52,9 @@ class StandaloneBackupIT {
                         "lynse.store.grace-period",
                         "0s",
                         "lynse.sweep-interval",
-                        sweepInterval));
+                        sweepInterval,
+                        "lynse.claim-anchor",
+                        directory.resolve(name).resolve(claimAnchor).toString()));
     }
 
     @Test
@@ -147,8 +153,10 @@ class StandaloneBackupIT {
             cluster = client.run("create", named("shared")).path("cluster").asString();
         }
         FileSystemUtils.copyRecursively(directory.resolve("node"), directory.resolve("copy"));
+
+        // The copy ignores directory claims, as release 0.2.0 does, so only epoch claims detect it.
         try (Server node = start("1h");
-                Server copy = start("copy", "1h")) {
+                Server copy = start("copy", "1h", "no-anchor")) {
             var loser = new BackupClient(node.api());
             var winner = new BackupClient(copy.api());
             // Both nodes have chosen the same epoch after these calls, and neither has claimed it.

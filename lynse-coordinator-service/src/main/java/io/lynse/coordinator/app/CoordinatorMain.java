@@ -12,6 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -70,12 +71,13 @@ public final class CoordinatorMain implements Callable<Integer> {
         System.out.printf(
                 "Starting LynseDB coordinator on %s:%d (metadata cache: %s)%n",
                 serve.host(), serve.port(), settings.statePath());
+        var properties =
+                new HashMap<String, Object>(
+                        options.springProperties(cluster, serve, this::isExplicitlySet));
+        properties.put("lynse.claim-anchor", settings.statePath() + ".id");
         try {
             CoordinatorNode.start(
-                    serve.clusterApplication(
-                            CoordinatorNode.class,
-                            options.springProperties(cluster, serve, this::isExplicitlySet)),
-                    settings);
+                    serve.clusterApplication(CoordinatorNode.class, properties), settings);
             return 0;
         } catch (RuntimeException failed) {
             System.err.println("lynse serve: " + CoordinatorStartupFailure.explain(failed));

@@ -8,6 +8,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.RestoreFilter;
+import io.lynse.http.app.RestoreSettings;
 import io.lynse.objectstore.store.ConfiguredStore;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,8 +31,10 @@ class CoordinatorRestores {
             ClusterHealth health,
             FormatGate gate,
             PromotionStats promotions,
-            ConfiguredStore store) {
-        return new RestoreService(authority, lease, shards, health, gate, promotions, store);
+            ConfiguredStore store,
+            RestoreSettings settings) {
+        return new RestoreService(
+                authority, lease, shards, health, gate, promotions, store, settings);
     }
 
     @Bean

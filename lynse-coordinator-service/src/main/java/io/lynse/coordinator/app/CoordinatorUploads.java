@@ -7,12 +7,16 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.upload.ImageUploader;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+
+import java.nio.file.Path;
 
 /** Adds the upload of the cluster image to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
@@ -23,7 +27,11 @@ class CoordinatorUploads {
             MetadataAuthority authority,
             LeaseElector lease,
             ClusterHealth health,
-            MeterRegistry registry) {
+            MeterRegistry registry,
+            @Value("${lynse.claim-anchor:}") String claimAnchor) {
+        // A coordinator without a data directory has no node id to serve as the anchor.
+        if (store.store().isPresent() && !claimAnchor.isEmpty())
+            ClaimedObjectStore.createAnchor(Path.of(claimAnchor));
         var uploader = new ImageUploader(store, authority, lease);
         health.trackImageUploads(uploader::report);
         Gauge.builder(

@@ -11,8 +11,6 @@ import io.lynse.coordinator.restore.GroupRestorePolicy.MemberData;
 import io.lynse.coordinator.restore.GroupRestorePolicy.RestoreStep;
 import io.lynse.coordinator.restore.GroupRestoreStatus.RestorePhase;
 import io.lynse.coordinator.shardclient.FanOut;
-import io.lynse.coordinator.shardclient.GroupCatalog;
-import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.RebuildProgress;
@@ -20,16 +18,12 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.Lsn;
@@ -41,12 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One attempt to restore a shard group: an empty member installs a checkpoint, and is then promoted
@@ -118,7 +110,7 @@ final class GroupRestore {
                             && group.primary().equals(chosen))) {
                 // A switchover may follow the promotion, and does not undo the restore.
                 promoted = true;
-                finish(image, group);
+                finish(group);
             } else {
                 fail(group.primary().uri() + " was promoted during the restore");
             }
@@ -223,7 +215,12 @@ final class GroupRestore {
         Optional<RebuildProgress> progress =
                 context.shards()
                         .at(member.uri())
-                        .restore(image.clusterId(), id, manifest.key(), callDeadline());
+                        .restore(
+                                image.clusterId(),
+                                id,
+                                manifest.key(),
+                                lossAccepted,
+                                callDeadline());
         stall = Deadline.after(STALL_TIMEOUT);
         if (progress.isPresent()) {
             update(
@@ -272,27 +269,9 @@ final class GroupRestore {
         }
     }
 
-    /**
-     * Waits for the primary. The image may predate the first write of a collection, which fixes its
-     * dimension.
-     */
-    private void finish(ClusterImage image, ShardGroupImage group) {
-        GroupCatalog catalog =
-                context.shards()
-                        .at(group.primary().uri())
-                        .listCollections(new GroupFence(id, group.epoch()), callDeadline());
-        for (CollectionInfo stored : catalog.collections()) {
-            if (stored.dimension() > 0
-                    && image.collection(stored.id())
-                            .filter(known -> known.dimension() == 0)
-                            .isPresent()) {
-                context.authority()
-                        .propose(
-                                new Command.FixDimension(stored.id(), stored.dimension()),
-                                callDeadline());
-            }
-        }
-        adoptVectorFields(image, catalog);
+    /** Waits for the primary, and for the metadata to describe its data. */
+    private void finish(ShardGroupImage group) {
+        RestoredCatalog.adopt(context, group, stall);
         update(RestorePhase.RESTORED, status.bytesDone(), status.bytesTotal(), "");
         log.atInfo()
                 .addKeyValue("action", "restore_group")
@@ -302,39 +281,6 @@ final class GroupRestore {
                 .addKeyValue("manifest", manifest.key())
                 .addKeyValue("complete_until", manifest.completeUntil())
                 .log("shard group restored");
-    }
-
-    /**
-     * The image of a backup can predate a field that the restored group has. The rows are usable
-     * without it, so a lasting failure does not fail the restore.
-     */
-    private void adoptVectorFields(ClusterImage image, GroupCatalog catalog) {
-        try {
-            for (Command command : missingVectorFields(image, catalog)) {
-                context.gate()
-                        .requireForCommands(FormatLevel.ATTACHMENTS, Set.of(id), callDeadline());
-                context.commands().propose(command, callDeadline());
-            }
-        } catch (LynseException failed) {
-            if (!stall.passed() && !(failed.error() instanceof LynseError.Conflict)) throw failed;
-            log.atWarn()
-                    .addKeyValue("group", id)
-                    .addKeyValue("reason", failed.getMessage())
-                    .log("restored vector fields are missing from the metadata; create them again");
-        }
-    }
-
-    /** Returns the commands that create the group's fields that the image lacks. */
-    static List<Command> missingVectorFields(ClusterImage image, GroupCatalog catalog) {
-        var commands = new ArrayList<Command>();
-        for (CollectionImage collection : image.collections().values()) {
-            for (VectorField field :
-                    catalog.vectorFields().getOrDefault(collection.id(), List.of())) {
-                if (collection.vectorField(field.name()).isEmpty())
-                    commands.add(new Command.CreateVectorField(collection.id(), field));
-            }
-        }
-        return commands;
     }
 
     private void update(RestorePhase phase, long bytesDone, long bytesTotal, String problem) {

@@ -16,6 +16,7 @@ import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.app.RestoreSettings;
 import io.lynse.http.shards.RestoreSummary;
 import io.lynse.http.shards.RestoreSummary.RestoredGroup;
 import io.lynse.metadata.ClusterImage;
@@ -26,6 +27,7 @@ import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredRestorePlan;
+import io.lynse.objectstore.restore.LossReports;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -37,9 +39,12 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -54,6 +59,7 @@ import java.util.stream.Stream;
 public final class RestoreService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RestoreService.class);
     private static final Duration STEP_INTERVAL = Duration.ofMillis(250);
+    private static final Duration ADOPTION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final Duration PLAN_RETRY_INTERVAL = Duration.ofMinutes(1);
 
@@ -66,6 +72,10 @@ public final class RestoreService implements AutoCloseable {
     private volatile boolean restoringCluster;
     private volatile @Nullable StoredRestorePlan plan;
     private volatile String planProblem = "";
+    private final boolean lossAccepted;
+    private final Set<ShardGroupId> adopted = new HashSet<>();
+    private final Map<ShardGroupId, Deadline> adoptionDeadlines = new HashMap<>();
+    private volatile List<String> missing = List.of();
     private boolean planKnown;
     private Deadline nextAttempt = Deadline.after(Duration.ZERO);
 
@@ -76,7 +86,9 @@ public final class RestoreService implements AutoCloseable {
             ClusterHealth health,
             FormatGate gate,
             PromotionStats promotions,
-            ConfiguredStore configured) {
+            ConfiguredStore configured,
+            RestoreSettings settings) {
+        this.lossAccepted = settings.acceptDataLoss();
         this.context =
                 new RestoreContext(
                         authority,
@@ -202,10 +214,16 @@ public final class RestoreService implements AutoCloseable {
                         restore.step();
                         return restore.status();
                     });
+            if (running.stream().anyMatch(each -> each.status().phase() == RestorePhase.RESTORED))
+                readLosses(image);
         }
+        // The previous leader may have stopped between a promotion and the adoption.
+        if (restoringCluster || (leads && plan != null)) adoptCatalogs(image);
         if (restoringCluster
                 && (running.isEmpty() || !leads)
-                && image.groups().values().stream().allMatch(group -> isRestored(image, group))) {
+                && image.groups().values().stream()
+                        .allMatch(group -> isRestored(image, group) && adopted.contains(group.id()))
+                && readLosses(image)) {
             restoringCluster = false;
             summary()
                     .ifPresent(
@@ -228,6 +246,38 @@ public final class RestoreService implements AutoCloseable {
         }
     }
 
+    private void adoptCatalogs(ClusterImage image) {
+        for (ShardGroupImage group : image.groups().values()) {
+            if (adopted.contains(group.id()) || !isRestored(image, group)) continue;
+            try {
+                RestoredCatalog.adopt(
+                        context,
+                        group,
+                        adoptionDeadlines.computeIfAbsent(
+                                group.id(), _ -> Deadline.after(ADOPTION_TIMEOUT)));
+                adopted.add(group.id());
+            } catch (LynseException failed) {
+                log.atDebug()
+                        .addKeyValue("group", group.id())
+                        .addKeyValue("reason", failed.getMessage())
+                        .log("cannot compare a restored group with the metadata; will retry");
+            }
+        }
+    }
+
+    /** Returns false if the store cannot be read. */
+    private boolean readLosses(ClusterImage image) {
+        try {
+            if (store != null) missing = LossReports.read(store, image.clusterId());
+            return true;
+        } catch (ObjectStoreException failed) {
+            log.atDebug()
+                    .addKeyValue("reason", failed.getMessage())
+                    .log("cannot read the losses of a restore");
+            return false;
+        }
+    }
+
     private void readPlan(ClusterImage image) {
         if (store == null) {
             planProblem =
@@ -236,6 +286,7 @@ public final class RestoreService implements AutoCloseable {
         }
         try {
             plan = new BucketReader(store).restorePlan(image.clusterId()).orElse(null);
+            missing = LossReports.read(store, image.clusterId());
             planKnown = plan != null || !restoringCluster;
             planProblem =
                     planKnown
@@ -266,7 +317,8 @@ public final class RestoreService implements AutoCloseable {
                                 manifest ->
                                         restores.put(
                                                 group.id(),
-                                                new GroupRestore(context, group, manifest, false)));
+                                                new GroupRestore(
+                                                        context, group, manifest, lossAccepted)));
             }
         } finally {
             startLock.unlock();
@@ -351,12 +403,13 @@ public final class RestoreService implements AutoCloseable {
                                         .orElse(null)));
             }
         }
-        if (groups.isEmpty() && !restoringCluster) return Optional.empty();
+        if (groups.isEmpty() && missing.isEmpty() && !restoringCluster) return Optional.empty();
         return Optional.of(
                 new RestoreSummary(
                         known == null ? "" : known.source().cluster() + "/" + known.source().name(),
                         progress().orElse(""),
-                        groups));
+                        groups,
+                        missing));
     }
 
     private static LynseException conflict(String reason) {

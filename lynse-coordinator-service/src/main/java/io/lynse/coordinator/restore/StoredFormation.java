@@ -20,6 +20,7 @@ import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredRestorePlan;
+import io.lynse.objectstore.restore.LossReports;
 import io.lynse.objectstore.restore.RestoreSources;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -61,23 +63,30 @@ public final class StoredFormation implements FirstImageSource {
 
     @Override
     public void verify() {
-        Optional<StoredBackup> _ = withStore(this::source);
+        Optional<StoredBackup> _ = withStore(() -> source(new ArrayList<>()));
     }
 
     @Override
     public ClusterImage create(UUID raftGroup) {
         ClusterImage fresh = cluster.firstImage(UUID.randomUUID().toString());
+        var skipped = new ArrayList<String>();
         return withStore(
-                () -> source().map(state -> restored(raftGroup, fresh, state)).orElse(fresh));
+                () ->
+                        source(skipped)
+                                .map(state -> restored(raftGroup, fresh, state, skipped))
+                                .orElse(fresh));
     }
 
-    /** Returns the state to restore, or empty if the cluster starts without data. */
-    private Optional<StoredBackup> source() {
+    /**
+     * Returns the state to restore, or empty if the cluster starts without data. Adds the accepted
+     * losses to {@code skipped}.
+     */
+    private Optional<StoredBackup> source(List<String> skipped) {
         if (store == null) {
             if (settings.isRequested()) throw new ConfigException(RestoreSources.noStoreMessage());
             return Optional.empty();
         }
-        var sources = new RestoreSources(store);
+        var sources = new RestoreSources(store, settings.acceptDataLoss());
         if (!settings.isRequested()) {
             List<StoredCluster> current = new BucketReader(store).currentClusters();
             if (current.isEmpty()) return Optional.empty();
@@ -91,10 +100,13 @@ public final class StoredFormation implements FirstImageSource {
                             + " has the data of a standalone node. Restore it on a node without a"
                             + " cluster, then copy it with `lynse cluster adopt`");
         }
+        sources.requireComplete(state);
+        skipped.addAll(sources.skipped());
         return Optional.of(state);
     }
 
-    private ClusterImage restored(UUID raftGroup, ClusterImage fresh, StoredBackup selected) {
+    private ClusterImage restored(
+            UUID raftGroup, ClusterImage fresh, StoredBackup selected, List<String> skipped) {
         ObjectStore objects = Objects.requireNonNull(store);
         StoredImage stored = Objects.requireNonNull(selected.image());
         ClusterImage source;
@@ -116,7 +128,9 @@ public final class StoredFormation implements FirstImageSource {
                 .forEach(manifest -> epochs.put(manifest.group(), manifest.epoch()));
         ClusterImage image;
         try {
-            image = RestoredImage.of(clusterId(raftGroup, stored, state), fresh, source, epochs);
+            image =
+                    RestoredImage.of(
+                            clusterId(objects, raftGroup, stored, state), fresh, source, epochs);
         } catch (IllegalArgumentException mismatch) {
             throw new ConfigException(
                     "cannot restore "
@@ -127,22 +141,29 @@ public final class StoredFormation implements FirstImageSource {
         var plan = new StoredRestorePlan(image.clusterId(), Instant.now(), state);
         if (new BucketReader(objects).restorePlan(plan.cluster()).isEmpty())
             objects.put(plan.key(), plan.encode());
+        LossReports.record(objects, BucketLayout.planLosses(plan.cluster()), skipped);
         source.groups().keySet().forEach(group -> warnOfGaps(group, state, source));
         return image;
     }
 
     /**
      * Derives the id from the owners and the plan. Coordinators that form concurrently therefore
-     * either agree on the plan, or store their plans under different keys.
+     * either agree on the plan, or store their plans under different keys. The same owners can
+     * restore the same state again, so an id that has uploaded is skipped.
      */
-    private static String clusterId(UUID raftGroup, StoredImage image, StoredBackup state) {
+    private static String clusterId(
+            ObjectStore objects, UUID raftGroup, StoredImage image, StoredBackup state) {
         String identity =
                 raftGroup
                         + " "
                         + image.key()
                         + " "
                         + state.manifests().stream().map(StoredManifest::key).toList();
-        return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
+        while (true) {
+            identity = UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
+            if (objects.list(BucketLayout.imagesPrefix(identity)).isEmpty()
+                    && new BucketReader(objects).groups(identity).isEmpty()) return identity;
+        }
     }
 
     private static void warnOfGaps(ShardGroupId group, StoredBackup state, ClusterImage source) {

@@ -509,12 +509,17 @@ public final class ShardClient {
      * @return the progress, or empty once the checkpoint is installed
      */
     public Optional<RebuildProgress> restore(
-            String clusterId, ShardGroupId group, String manifestKey, Deadline deadline) {
+            String clusterId,
+            ShardGroupId group,
+            String manifestKey,
+            boolean lossAccepted,
+            Deadline deadline) {
         var request =
                 RestoreMemberRequest.newBuilder()
                         .setClusterId(clusterId)
                         .setGroup(group.value())
                         .setManifestKey(manifestKey)
+                        .setAcceptDataLoss(lossAccepted)
                         .build();
         RestoreMemberReply reply =
                 calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).restoreMember(request));

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +108,9 @@ public final class ImageUploader implements AutoCloseable {
         if (last == null) return Optional.of(new UploadReport(location, 1, 0, null, lastError));
         boolean pending = ImageChange.between(last.image(), authority.image()) != ImageChange.NONE;
         Duration age = Duration.ofNanos(pending ? System.nanoTime() - upToDateNanos : 0);
-        return Optional.of(new UploadReport(location, pending ? 1 : 0, 0, age, lastError));
+        return Optional.of(
+                new UploadReport(location, pending ? 1 : 0, 0, age, lastError)
+                        .orError(store.readOnlyReason().orElse("")));
     }
 
     private void run() {
@@ -162,8 +165,16 @@ public final class ImageUploader implements AutoCloseable {
     }
 
     private @Nullable KnownImage readNewest(ObjectStore target, LeaseEpoch lease) {
+        // A corrupt image restores nothing, so it must not prevent its own replacement.
+        var corrupt = new ArrayList<String>();
         StoredImage stored =
-                new BucketReader(target).newestImage(authority.image().clusterId()).orElse(null);
+                new BucketReader(target, corrupt::add)
+                        .newestImage(authority.image().clusterId())
+                        .orElse(null);
+        if (!corrupt.isEmpty()) {
+            authority.confirmedImage(Deadline.after(CONFIRMATION_TIMEOUT));
+            return null;
+        }
         if (stored == null) return null;
         // The local image may lag behind the image that the previous leader has stored.
         if (stored.metaEpoch() > authority.image().metaEpoch()) {

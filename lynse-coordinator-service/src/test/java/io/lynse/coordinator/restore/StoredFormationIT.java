@@ -31,7 +31,7 @@ class StoredFormationIT {
                     """
                     {"shard_groups": [{"name": "sg0", "primary": "http://127.0.0.1:7638"}]}
                     """);
-    private static final RestoreSettings NO_RESTORE = new RestoreSettings(false, "");
+    private static final RestoreSettings NO_RESTORE = new RestoreSettings(false, "", false);
 
     @TempDir Path directory;
 
@@ -76,7 +76,8 @@ class StoredFormationIT {
                 List.of(
                         ConfiguredStore.NONE,
                         ConfiguredStore.of(new DirectoryObjectStore(directory)))) {
-            var formation = new StoredFormation(CLUSTER, store, new RestoreSettings(true, ""));
+            var formation =
+                    new StoredFormation(CLUSTER, store, new RestoreSettings(true, "", false));
             assertThatThrownBy(formation::verify)
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("--restore-from-bucket");

@@ -27,6 +27,7 @@ import io.lynse.http.snapshot.SnapshotSettings;
 import io.lynse.http.tls.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.lynse.http.vector.VectorRoutes;
+import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -202,13 +203,20 @@ public class HttpApi {
     }
 
     @Bean
-    ConfiguredStore configuredStore(StoreSettings settings, MeterRegistry registry) {
+    ConfiguredStore configuredStore(
+            StoreSettings settings,
+            MeterRegistry registry,
+            @Value("${lynse.claim-anchor:${lynse.data-dir:}/node.id}") String claimAnchor) {
         return new ConfiguredStore(
                 settings.location()
                         .map(
                                 store ->
                                         new GuardedObjectStore(
-                                                new MeteredObjectStore(store.open(), registry))),
+                                                new ClaimedObjectStore(
+                                                                new MeteredObjectStore(
+                                                                        store.open(), registry),
+                                                                Path.of(claimAnchor))
+                                                        .renewEvery(settings.uploadInterval()))),
                 settings.uploadInterval(),
                 settings.gracePeriod(),
                 settings.cacheSize().toBytes());

@@ -258,6 +258,12 @@ public final class ServeOptions {
     @Env("LYNSE_RESTORE_FROM_BACKUP")
     private @Nullable String restoreFromBackup;
 
+    @Option(
+            names = "--accept-data-loss",
+            description = "let a restore leave out what the object store has lost, and list it")
+    @Env("LYNSE_ACCEPT_DATA_LOSS")
+    private boolean acceptDataLoss;
+
     @Option(names = "--disable-internal-rpc", description = "do not listen for gRPC")
     @Env("LYNSE_DISABLE_INTERNAL_RPC")
     private boolean disableInternalRpc;
@@ -447,6 +453,7 @@ public final class ServeOptions {
                 Objects.requireNonNullElse(maxCollectionVectors, SINGLE_NODE_VECTORS_MAX));
         properties.put("lynse.http.max-collection-vector-bytes", maxCollectionVectorBytes);
         properties.put("lynse.http.audit-log", auditLog);
+        if (acceptDataLoss) properties.put("lynse.restore.accept-data-loss", true);
         if (restoreFromBucket) properties.put("lynse.restore.from-bucket", true);
         if (restoreFromBackup != null)
             properties.put("lynse.restore.from-backup", restoreFromBackup);

@@ -8,6 +8,7 @@ import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.backup.BackupVerifier;
 import io.lynse.objectstore.backup.GarbageSweep;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ConfiguredStore;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -91,11 +91,17 @@ public final class BackupService implements MeterBinder {
         progress.accept("writing the backup");
         List<StoredManifest> manifests =
                 state.manifestKeys().stream().map(key -> completeAt(begun, manifest(key))).toList();
-        requireObjects(manifests);
+        List<String> missing =
+                manifests.stream()
+                        .flatMap(each -> LostObjects.find(store(), each).stream())
+                        .map(LostObjects.LostObject::description)
+                        .toList();
         // The next leader may already be sweeping, or creating a backup of the same name.
         source.requireLeader();
         return catalog.publish(
-                new StoredBackup(source.cluster(), name, Instant.now(), state.image(), manifests));
+                        new StoredBackup(
+                                source.cluster(), name, Instant.now(), state.image(), manifests))
+                .lacking(missing);
     }
 
     private StoredManifest manifest(String key) {
@@ -128,26 +134,6 @@ public final class BackupService implements MeterBinder {
                 manifest.lastSequence(),
                 manifest.files(),
                 manifest.blocks());
-    }
-
-    /** A manifest reuses earlier uploads, and the primary checks them only periodically. */
-    private void requireObjects(List<StoredManifest> manifests) {
-        var reader = new BucketReader(store());
-        for (StoredManifest manifest : manifests) {
-            Set<String> missing =
-                    reader.missingKeys(
-                            manifest.objects().stream()
-                                    .map(StoredManifest.ReferencedObject::key)
-                                    .toList());
-            if (!missing.isEmpty()) {
-                throw new LynseException(
-                        new LynseError.Conflict(
-                                "the checkpoint of shard group %s needs %s, which has been deleted from the store; recover the object, or restart the primary so that it uploads its files again"
-                                        .formatted(
-                                                manifest.group(),
-                                                store().locate(missing.iterator().next()))));
-            }
-        }
     }
 
     BackupReport list() {

@@ -12,8 +12,10 @@ import java.util.TreeMap;
  *
  * @param source the restored state as {@code CLUSTER/NAME}, or empty if only groups were restored
  * @param progress describes the running restore; empty if it is complete
+ * @param missing describes the data that was left out, because the store had lost it
  */
-public record RestoreSummary(String source, String progress, List<RestoredGroup> groups) {
+public record RestoreSummary(
+        String source, String progress, List<RestoredGroup> groups, List<String> missing) {
     /**
      * One shard group.
      *
@@ -24,6 +26,7 @@ public record RestoreSummary(String source, String progress, List<RestoredGroup>
 
     public RestoreSummary {
         groups = List.copyOf(groups);
+        missing = List.copyOf(missing);
     }
 
     public void addTo(Map<String, Object> status) {
@@ -38,6 +41,8 @@ public record RestoreSummary(String source, String progress, List<RestoredGroup>
                                 source,
                                 "progress",
                                 progress,
+                                "missing",
+                                missing,
                                 "groups",
                                 groups.stream().map(RestoreSummary::toJson).toList())));
     }

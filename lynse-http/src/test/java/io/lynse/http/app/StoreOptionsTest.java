@@ -109,7 +109,7 @@ class StoreOptionsTest {
     }
 
     private ConfiguredStore bean(StoreSettings settings) {
-        return new HttpApi().configuredStore(settings, registry);
+        return new HttpApi().configuredStore(settings, registry, "no-such-directory/node.id");
     }
 
     private long requests(String operation, String outcome) {

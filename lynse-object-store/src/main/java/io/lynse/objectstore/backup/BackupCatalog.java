@@ -40,12 +40,12 @@ public final class BackupCatalog {
 
     /** Lists the backups, oldest first. An unreadable backup is listed with its error. */
     public BackupReport list() {
-        var backups = new ArrayList<StoredBackup>();
+        var backups = new ArrayList<BackupSummary>();
         var unreadable = new ArrayList<Map<String, Object>>();
         for (String cluster : reader.clusterIds()) {
             for (String name : reader.backupNames(cluster)) {
                 try {
-                    reader.backup(cluster, name).ifPresent(backups::add);
+                    reader.backup(cluster, name).map(BackupSummary::of).ifPresent(backups::add);
                 } catch (ObjectStoreException failed) {
                     if (failed.failure() != ObjectStoreException.StoreFailure.CORRUPT) throw failed;
                     unreadable.add(
@@ -59,47 +59,68 @@ public final class BackupCatalog {
                 }
             }
         }
-        backups.sort(Comparator.comparing(StoredBackup::created));
+        backups.sort(Comparator.comparing(BackupSummary::created));
         var lines = new ArrayList<>(table(backups));
         unreadable.forEach(
                 each -> lines.add(each.get("name") + " is unreadable: " + each.get("error")));
         if (lines.isEmpty()) lines.add("no backups in " + store.locate(""));
-        var all = new ArrayList<>(backups.stream().map(BackupCatalog::describe).toList());
+        var all = new ArrayList<>(backups.stream().map(BackupSummary::toJson).toList());
         all.addAll(unreadable);
         return new BackupReport(lines, Map.of("backups", all), null);
     }
 
-    private static List<String> table(List<StoredBackup> backups) {
+    private static List<String> table(List<BackupSummary> backups) {
         if (backups.isEmpty()) return List.of();
         int width = backups.stream().mapToInt(each -> each.name().length()).reduce(4, Math::max);
         String row = "%-" + width + "s  %-20s  %6s  %9s  %s";
         var lines = new ArrayList<String>();
         lines.add(row.formatted("NAME", "COMPLETE UP TO", "GROUPS", "SIZE", "CLUSTER"));
-        for (StoredBackup each : backups) {
+        for (BackupSummary each : backups) {
             lines.add(
                     row.formatted(
                             each.name(),
-                            completeUntil(each).truncatedTo(ChronoUnit.SECONDS),
-                            each.manifests().size(),
+                            each.completeUntil().truncatedTo(ChronoUnit.SECONDS),
+                            each.groups(),
                             BackupReport.size(each.bytes()),
                             each.cluster()));
         }
         return lines;
     }
 
-    private static Map<String, Object> describe(StoredBackup backup) {
-        return new TreeMap<>(
-                Map.of(
-                        "name", backup.name(),
-                        "cluster", backup.cluster(),
-                        "created", backup.created(),
-                        "complete_until", completeUntil(backup),
-                        "groups", backup.manifests().size(),
-                        "bytes", backup.bytes()));
-    }
+    /** A backup without its manifests, which are too large to keep for all backups. */
+    private record BackupSummary(
+            String name,
+            String cluster,
+            Instant created,
+            Instant completeUntil,
+            int groups,
+            long bytes) {
+        static BackupSummary of(StoredBackup backup) {
+            return new BackupSummary(
+                    backup.name(),
+                    backup.cluster(),
+                    backup.created(),
+                    backup.completeUntil().orElse(backup.created()),
+                    backup.manifests().size(),
+                    backup.bytes());
+        }
 
-    private static Instant completeUntil(StoredBackup backup) {
-        return backup.completeUntil().orElse(backup.created());
+        Map<String, Object> toJson() {
+            return new TreeMap<>(
+                    Map.of(
+                            "name",
+                            name,
+                            "cluster",
+                            cluster,
+                            "created",
+                            created,
+                            "complete_until",
+                            completeUntil,
+                            "groups",
+                            groups,
+                            "bytes",
+                            bytes));
+        }
     }
 
     /**
@@ -130,13 +151,14 @@ public final class BackupCatalog {
     public BackupReport publish(StoredBackup backup) {
         requireUnused(backup.name());
         store.put(backup.key(), backup.encode());
+        BackupSummary summary = BackupSummary.of(backup);
         return BackupReport.of(
                 "backup %s created: %s, complete up to %s"
                         .formatted(
                                 backup.name(),
-                                BackupReport.size(backup.bytes()),
-                                completeUntil(backup)),
-                describe(backup));
+                                BackupReport.size(summary.bytes()),
+                                summary.completeUntil()),
+                summary.toJson());
     }
 
     /** Deletes a backup, even a corrupt one. Another cluster's backup needs the qualified form. */

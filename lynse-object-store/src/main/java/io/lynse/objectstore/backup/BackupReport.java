@@ -2,6 +2,7 @@ package io.lynse.objectstore.backup;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,19 @@ public record BackupReport(List<String> lines, Map<String, Object> result, @Null
 
     public static BackupReport failed(String error) {
         return new BackupReport(List.of(), Map.of(), error);
+    }
+
+    /** Returns this report with the objects that the backup references, but the store has lost. */
+    public BackupReport lacking(List<String> missing) {
+        if (missing.isEmpty()) return this;
+        var text = new ArrayList<>(lines);
+        missing.forEach(each -> text.add("missing: " + each));
+        text.add(
+                "the backup is incomplete; put the objects back, or restore it with"
+                        + " --accept-data-loss");
+        var values = new TreeMap<>(result);
+        values.put("missing", missing);
+        return new BackupReport(text, values, error);
     }
 
     /** Formats a size for an operator. */

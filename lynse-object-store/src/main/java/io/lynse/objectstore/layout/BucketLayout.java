@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
  * CLUSTER/backups/NAME
  * CLUSTER/restore-plan
  * CLUSTER/sweep-hold
+ * CLUSTER/directories/DIRECTORY/GENERATION-TOKEN
+ * CLUSTER/losses/plan
+ * CLUSTER/losses/group-GROUP
  * CLUSTER/groups/GROUP/eEPOCH/claims/TOKEN
  * CLUSTER/groups/GROUP/eEPOCH/manifests/SERIAL
  * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-PATH
@@ -95,6 +98,24 @@ public final class BucketLayout {
     /** Returns the key of the marker that stops all sweeps until an operator deletes it. */
     public static String sweepHold(String cluster) {
         return clusterPrefix(cluster) + "sweep-hold";
+    }
+
+    /** Returns the prefix of the claims of one data directory and its copies. */
+    public static String directoryClaimsPrefix(String cluster, String directory) {
+        return clusterPrefix(cluster) + "directories/" + encodeName(directory) + "/";
+    }
+
+    /** Returns the prefix of the lists of what a cluster's restores have left out. */
+    public static String lossesPrefix(String cluster) {
+        return clusterPrefix(cluster) + "losses/";
+    }
+
+    public static String planLosses(String cluster) {
+        return lossesPrefix(cluster) + "plan";
+    }
+
+    public static String groupLosses(String cluster, ShardGroupId group) {
+        return lossesPrefix(cluster) + "group-" + encodeName(group.value());
     }
 
     public static String claimsPrefix(String cluster, ShardGroupId group, Epoch epoch) {

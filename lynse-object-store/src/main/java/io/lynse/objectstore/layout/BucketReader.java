@@ -1,6 +1,7 @@
 package io.lynse.objectstore.layout;
 
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey.BackupKey;
 import io.lynse.objectstore.layout.BucketKey.ImageKey;
@@ -21,20 +22,23 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
  * Finds and decodes the objects of a bucket. Thread-safe. All methods block, and throw {@link
- * ObjectStoreException} if the store fails or an object is corrupt. The reader never falls back
- * from a corrupt object to an older one, because that would lose writes silently. It ignores keys
- * that are not part of the layout.
+ * ObjectStoreException} if the store fails or an object is corrupt. By default, the reader does not
+ * fall back from a corrupt object to an older one, because that would lose writes silently. It
+ * ignores keys that are not part of the layout.
  */
 public final class BucketReader {
     /** The name of the result of {@link #latestState}. */
@@ -45,8 +49,21 @@ public final class BucketReader {
 
     private final ObjectStore store;
 
+    private final @Nullable Consumer<String> onSkipped;
+
     public BucketReader(ObjectStore store) {
+        this(store, null);
+    }
+
+    /**
+     * Creates a reader for an operator who accepts the loss of data.
+     *
+     * @param onSkipped if not null, the reader falls back from an unusable image or restore point
+     *     to an older one, and passes a description of each loss
+     */
+    public BucketReader(ObjectStore store, @Nullable Consumer<String> onSkipped) {
         this.store = store;
+        this.onSkipped = onSkipped;
     }
 
     /** Returns the name of every directory in the prefix that can be a cluster's, sorted. */
@@ -75,21 +92,48 @@ public final class BucketReader {
     }
 
     /**
-     * Returns the clusters that no restore has superseded, see {@link StoredCluster#current}. If
-     * there are several, the operator must choose one.
+     * Returns the clusters with a history of their own, see {@link StoredCluster#current}. If there
+     * are several, the operator must choose one.
      */
     public List<StoredCluster> currentClusters() {
         return StoredCluster.current(clusters());
     }
 
+    /** A cluster whose plan is corrupt counts as an original, so a restore does not overlook it. */
     private @Nullable ClusterOrigin origin(String cluster) {
-        return last(BucketLayout.restorePlan(cluster), RestorePlanKey.class)
-                .flatMap(
-                        info ->
-                                restorePlan(cluster)
-                                        .map(plan -> plan.source().cluster())
-                                        .map(source -> new ClusterOrigin(source, info.modified())))
+        ObjectInfo info =
+                last(BucketLayout.restorePlan(cluster), RestorePlanKey.class).orElse(null);
+        if (info == null) return null;
+        return ifReadable(() -> restorePlan(cluster))
+                .map(StoredRestorePlan::source)
+                .map(
+                        source ->
+                                new ClusterOrigin(
+                                        source.cluster(),
+                                        source.name(),
+                                        info.modified(),
+                                        hasDiverged(cluster, source)))
                 .orElse(null);
+    }
+
+    private boolean hasDiverged(String cluster, StoredBackup source) {
+        boolean uploaded = false;
+        for (ShardGroupId group : groups(cluster)) {
+            ObjectInfo own = restorePointInfo(cluster, group).orElse(null);
+            if (own == null) continue;
+            uploaded = true;
+            Lsn restored = source.manifest(group).map(StoredManifest::lsn).orElse(Lsn.NONE);
+            if (ifReadable(() -> Optional.of(manifest(own.key())))
+                    .filter(each -> each.lsn().equals(restored))
+                    .isEmpty()) return true;
+        }
+        if (!uploaded || source.name().equals(LATEST_STATE)) return false;
+        return !source.manifests().stream()
+                .allMatch(
+                        each ->
+                                restorePointInfo(source.cluster(), each.group())
+                                        .filter(newest -> newest.key().equals(each.key()))
+                                        .isPresent());
     }
 
     /** Returns the groups that have at least one object. */
@@ -111,7 +155,26 @@ public final class BucketReader {
 
     /** Returns the group's manifest with the highest epoch and serial. */
     public Optional<StoredManifest> restorePoint(String cluster, ShardGroupId group) {
-        return restorePointInfo(cluster, group).map(info -> manifest(info.key()));
+        for (Epoch epoch : epochs(cluster, group).reversed()) {
+            Optional<StoredManifest> found =
+                    firstUsable(
+                            newestFirst(
+                                    BucketLayout.manifestsPrefix(cluster, group, epoch),
+                                    ManifestKey.class),
+                            this::usableManifest);
+            if (found.isPresent()) return found;
+        }
+        return Optional.empty();
+    }
+
+    private StoredManifest usableManifest(String key) {
+        StoredManifest manifest = manifest(key);
+        if (onSkipped != null) {
+            manifest.files().stream()
+                    .filter(StoredManifest.ManifestFile::isCatalog)
+                    .forEach(catalog -> verify(catalog.object()));
+        }
+        return manifest;
     }
 
     private Optional<ObjectInfo> restorePointInfo(String cluster, ShardGroupId group) {
@@ -149,7 +212,7 @@ public final class BucketReader {
         try {
             return manifest(key);
         } catch (ObjectStoreException failed) {
-            if (!isMissingOrCorrupt(failed)) throw failed;
+            if (!failed.isLostObject()) throw failed;
             var holders = new ArrayList<Supplier<Optional<StoredBackup>>>();
             for (String cluster : clusterIds()) {
                 holders.add(() -> restorePlan(cluster).map(StoredRestorePlan::source));
@@ -160,30 +223,43 @@ public final class BucketReader {
                 }
             }
             return holders.stream()
-                    .flatMap(holder -> manifestsIfReadable(holder).stream())
+                    .flatMap(holder -> ifReadable(holder).stream())
+                    .flatMap(holder -> holder.manifests().stream())
                     .filter(each -> each.key().equals(key))
                     .findFirst()
                     .orElseThrow(() -> failed);
         }
     }
 
-    private static List<StoredManifest> manifestsIfReadable(
-            Supplier<Optional<StoredBackup>> holder) {
+    private static <T> Optional<T> ifReadable(Supplier<Optional<T>> read) {
         try {
-            return holder.get().map(StoredBackup::manifests).orElse(List.of());
+            return read.get();
         } catch (ObjectStoreException failed) {
-            if (!isMissingOrCorrupt(failed)) throw failed;
-            return List.of();
+            if (!failed.isLostObject()) throw failed;
+            return Optional.empty();
         }
     }
 
-    private static boolean isMissingOrCorrupt(ObjectStoreException failed) {
-        return failed.failure() == StoreFailure.MISSING || failed.failure() == StoreFailure.CORRUPT;
+    public Optional<StoredImage> newestImage(String cluster) {
+        return firstUsable(
+                newestFirst(BucketLayout.imagesPrefix(cluster), ImageKey.class),
+                key -> read(key, StoredImage::decode, StoredImage::key));
     }
 
-    public Optional<StoredImage> newestImage(String cluster) {
-        return last(BucketLayout.imagesPrefix(cluster), ImageKey.class)
-                .map(info -> read(info.key(), StoredImage::decode, StoredImage::key));
+    private <T> Optional<T> firstUsable(Stream<ObjectInfo> candidates, Function<String, T> read) {
+        for (Iterator<ObjectInfo> each = candidates.iterator(); each.hasNext(); ) {
+            String key = each.next().key();
+            try {
+                return Optional.of(read.apply(key));
+            } catch (ObjectStoreException failed) {
+                if (onSkipped == null || !failed.isLostObject()) throw failed;
+                onSkipped.accept(
+                        "the changes that only "
+                                + store.locate(key)
+                                + " has, because it is corrupt or lacks its catalog");
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -211,8 +287,8 @@ public final class BucketReader {
         }
         throw new ObjectStoreException(
                 StoreFailure.MISSING,
-                "the cluster has checkpoints, but no image under "
-                        + store.locate(BucketLayout.imagesPrefix(cluster))
+                store.locate(BucketLayout.clusterPrefix(cluster))
+                        + " has checkpoints, but no image or no usable checkpoint"
                         + "; restore from a backup",
                 null);
     }
@@ -238,11 +314,11 @@ public final class BucketReader {
                 BucketLayout.backup(cluster, name), StoredBackup::decode, StoredBackup::key);
     }
 
-    /** Returns all backups of a cluster, sorted by name. */
-    public List<StoredBackup> backups(String cluster) {
+    /** Returns the manifests of a cluster's backups. The stream reads one backup at a time. */
+    public Stream<StoredManifest> backupManifests(String cluster) {
         return backupNames(cluster).stream()
                 .flatMap(name -> backup(cluster, name).stream())
-                .toList();
+                .flatMap(backup -> backup.manifests().stream());
     }
 
     public Optional<StoredRestorePlan> restorePlan(String cluster) {
@@ -301,9 +377,16 @@ public final class BucketReader {
     }
 
     private Optional<ObjectInfo> last(String prefix, Class<? extends BucketKey> kind) {
+        return newestFirst(prefix, kind).findFirst();
+    }
+
+    private Stream<ObjectInfo> newestFirst(String prefix, Class<? extends BucketKey> kind) {
         return store.list(prefix).reversed().stream()
-                .filter(info -> BucketLayout.parse(info.key()).filter(kind::isInstance).isPresent())
-                .findFirst();
+                .filter(
+                        info ->
+                                BucketLayout.parse(info.key())
+                                        .filter(kind::isInstance)
+                                        .isPresent());
     }
 
     private <T> Optional<T> readIfExists(

@@ -4,10 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A cluster or standalone node that has published an image or a manifest. Times are the store's.
@@ -21,38 +20,27 @@ public record StoredCluster(String cluster, Instant lastUpload, @Nullable Cluste
      * The restore that created a cluster.
      *
      * @param source the cluster whose data was restored
+     * @param backup the name of the backup, or {@link BucketReader#LATEST_STATE}
      * @param restored when the restore plan was stored
+     * @param diverged whether the cluster's newest state is one that its source does not continue:
+     *     it has log entries of its own, or it has returned to a backup that lacks later writes
      */
-    public record ClusterOrigin(String source, Instant restored) {}
+    public record ClusterOrigin(String source, String backup, Instant restored, boolean diverged) {}
 
     /**
-     * Returns the clusters that have not been superseded, with the latest upload first. Clusters
-     * are related if restores connect them. A cluster is superseded if a related cluster was
-     * restored after its last upload. A source that keeps running therefore stays current.
+     * Returns the clusters with a history of their own, with the latest upload first. A restore
+     * never removes its source from the result, because the store cannot distinguish a drill from
+     * the recovery of a lost cluster. Times decide nothing.
      */
     public static List<StoredCluster> current(List<StoredCluster> clusters) {
-        var sources = new HashMap<String, String>();
-        for (StoredCluster each : clusters) {
-            if (each.origin != null) sources.put(each.cluster, each.origin.source());
-        }
+        Set<String> ids = clusters.stream().map(StoredCluster::cluster).collect(Collectors.toSet());
         return clusters.stream()
-                .filter(each -> clusters.stream().noneMatch(by -> by.supersedes(each, sources)))
+                .filter(
+                        each ->
+                                each.origin == null
+                                        || each.origin.diverged()
+                                        || !ids.contains(each.origin.source()))
                 .sorted(Comparator.comparing(StoredCluster::lastUpload).reversed())
                 .toList();
-    }
-
-    private boolean supersedes(StoredCluster other, Map<String, String> sources) {
-        if (origin == null || cluster.equals(other.cluster)) return false;
-        // Some stores round times to seconds. A tie is decided only in favor of a direct successor.
-        int order = origin.restored().compareTo(other.lastUpload);
-        if (order == 0) return origin.source().equals(other.cluster);
-        return order > 0 && original(cluster, sources).equals(original(other.cluster, sources));
-    }
-
-    private static String original(String cluster, Map<String, String> sources) {
-        var visited = new HashSet<String>();
-        String original = cluster;
-        while (visited.add(original)) original = sources.getOrDefault(original, original);
-        return original;
     }
 }

@@ -55,6 +55,15 @@ public record StoredManifest(
                 throw new IllegalArgumentException("not the key of a checkpoint file: " + key);
             }
         }
+
+        /** Returns whether this is the file without which no other file can be restored. */
+        public boolean isCatalog() {
+            return file.path().equals("catalog");
+        }
+
+        public ReferencedObject object() {
+            return new ReferencedObject(key, file.bytes(), file.checksummedBytes(), file.crc32());
+        }
     }
 
     /**
@@ -85,6 +94,10 @@ public record StoredManifest(
                 throw new IllegalArgumentException("not the key of a block segment: " + key);
             }
         }
+
+        public ReferencedObject object() {
+            return new ReferencedObject(key, bytes, bytes, crc32);
+        }
     }
 
     /** A file or a block segment, with the values that verify it. */
@@ -107,18 +120,8 @@ public record StoredManifest(
     /** Returns the files, followed by the segments of the blocks in the store. */
     public List<ReferencedObject> objects() {
         var objects = new ArrayList<ReferencedObject>();
-        for (ManifestFile each : files) {
-            SnapshotFile file = each.file();
-            objects.add(
-                    new ReferencedObject(
-                            each.key(), file.bytes(), file.checksummedBytes(), file.crc32()));
-        }
-        for (ManifestBlock block : blocks) {
-            for (ManifestSegment each : block.segments()) {
-                objects.add(
-                        new ReferencedObject(each.key(), each.bytes(), each.bytes(), each.crc32()));
-            }
-        }
+        files.forEach(file -> objects.add(file.object()));
+        blocks.forEach(block -> block.segments().forEach(segment -> objects.add(segment.object())));
         return objects;
     }
 

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads the input of {@link SweepPolicy} from a store. It deletes nothing. */
 public final class GarbageScan {
@@ -47,16 +49,30 @@ public final class GarbageScan {
         }
         Map<String, StoredManifest> roots =
                 read(reader, SweepPolicy.roots(cluster, listing, cutoff));
-        var pinned = new ArrayList<StoredManifest>();
-        reader.backups(cluster).forEach(backup -> pinned.addAll(backup.manifests()));
-        for (String other : reader.clusterIds()) {
-            if (other.equals(cluster)) continue;
-            reader.restorePlan(other)
-                    .ifPresent(plan -> pinned.addAll(dependencies(store, plan, cutoff)));
-            // A backup that was imported from copied directories has a cluster without a plan.
-            reader.backups(other).forEach(backup -> pinned.addAll(backup.manifests()));
-        }
+        // A backup can be deleted once a restore has stored its plan, so the plans are read last.
+        Stream<StoredManifest> pinned =
+                Stream.<Supplier<Stream<StoredManifest>>>of(
+                                () -> reader.backupManifests(cluster),
+                                () -> pinnedByOthers(store, cluster, cutoff))
+                        .flatMap(Supplier::get);
         return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned);
+    }
+
+    private static Stream<StoredManifest> pinnedByOthers(
+            ObjectStore store, String cluster, Instant cutoff) {
+        var reader = new BucketReader(store);
+        // A backup that was imported from copied directories has a cluster without a plan.
+        return reader.clusterIds().stream()
+                .filter(other -> !other.equals(cluster))
+                .flatMap(
+                        other ->
+                                Stream.concat(
+                                        reader
+                                                .restorePlan(other)
+                                                .map(plan -> dependencies(store, plan, cutoff))
+                                                .orElse(List.of())
+                                                .stream(),
+                                        reader.backupManifests(other)));
     }
 
     /**

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which objects of a cluster are garbage.
@@ -90,7 +91,9 @@ public final class SweepPolicy {
      * @param listing the objects under the cluster's prefix
      * @param cutoff a time before the listing started, minus the grace period
      * @param manifests the manifests that {@link #roots} names, by key
-     * @param pinned the manifests of all backups, and those that restored clusters depend on
+     * @param pinned the manifests of all backups, and those that restored clusters depend on. They
+     *     are read one at a time and not retained, so the number of backups does not affect the
+     *     heap.
      * @throws IllegalArgumentException if a root is not in {@code manifests}
      */
     public static List<ObjectInfo> garbage(
@@ -98,16 +101,19 @@ public final class SweepPolicy {
             List<ObjectInfo> listing,
             Instant cutoff,
             Map<String, StoredManifest> manifests,
-            List<StoredManifest> pinned) {
-        var referenced = new HashSet<String>();
-        pinned.forEach(manifest -> addReferences(manifest, referenced));
+            Stream<StoredManifest> pinned) {
+        Set<String> unused =
+                listing.stream()
+                        .map(ObjectInfo::key)
+                        .collect(Collectors.toCollection(HashSet::new));
+        pinned.forEach(manifest -> removeReferences(manifest, unused));
         var proofs = new HashMap<ShardGroupId, List<RootState>>();
         for (var group : roots(cluster, listing, cutoff).entrySet()) {
             var states = new ArrayList<RootState>();
             for (String key : group.getValue().keys()) {
                 StoredManifest root = manifests.get(key);
                 if (root == null) throw new IllegalArgumentException(key + " has not been read");
-                addReferences(root, referenced);
+                removeReferences(root, unused);
                 states.add(RootState.of(root));
             }
             if (group.getValue().hasHorizon()) proofs.put(group.getKey(), states);
@@ -117,7 +123,7 @@ public final class SweepPolicy {
         var garbage = new ArrayList<ObjectInfo>();
         var unreferenced = new ArrayList<ObjectInfo>();
         for (ObjectInfo info : listing) {
-            if (referenced.contains(info.key())) continue;
+            if (!unused.contains(info.key())) continue;
             BucketKey key = BucketLayout.parse(info.key()).orElse(null);
             if (key == null || !key.cluster().equals(cluster)) continue;
             boolean obsolete =
@@ -165,8 +171,8 @@ public final class SweepPolicy {
         return horizon;
     }
 
-    private static void addReferences(StoredManifest manifest, Set<String> keys) {
-        manifest.objects().forEach(object -> keys.add(object.key()));
+    private static void removeReferences(StoredManifest manifest, Set<String> keys) {
+        manifest.objects().forEach(object -> keys.remove(object.key()));
     }
 
     /** A root manifest, with the first sequence numbers of its local blocks. */

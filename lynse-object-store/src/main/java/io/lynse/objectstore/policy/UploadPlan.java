@@ -101,6 +101,16 @@ public final class UploadPlan {
         return new UploadPlan(cluster, group, epoch, serial, files, missing);
     }
 
+    /**
+     * Returns a plan whose manifest lists these files although the store lacks them, so that a
+     * restore reports them as lost. The result must not be used for {@link #next}.
+     */
+    public UploadPlan omitting(Set<String> keys) {
+        var missing = new HashSet<>(missingKeys);
+        missing.removeAll(keys);
+        return new UploadPlan(cluster, group, epoch, serial, files, missing);
+    }
+
     public Epoch epoch() {
         return epoch;
     }

@@ -10,6 +10,7 @@ import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -42,7 +43,7 @@ public final class GuardedObjectStore implements ObjectStore {
         List<StoredCluster> published = reader.clusters();
         if (!published.isEmpty()
                 && published.stream().noneMatch(each -> each.cluster().equals(cluster))
-                && reader.restorePlan(cluster).isEmpty()) {
+                && store.list(BucketLayout.restorePlan(cluster)).isEmpty()) {
             throw new ObjectStoreException(
                     StoreFailure.MISCONFIGURED,
                     store.locate("")
@@ -90,6 +91,11 @@ public final class GuardedObjectStore implements ObjectStore {
     @Override
     public String locate(String key) {
         return store.locate(key);
+    }
+
+    @Override
+    public Optional<String> readOnlyReason() {
+        return store.readOnlyReason();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.lynse.error.LynseException;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
@@ -12,8 +13,10 @@ import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Finds the state that an empty node or cluster restores. All methods block. */
@@ -23,10 +26,40 @@ public final class RestoreSources {
 
     private final ObjectStore store;
     private final BucketReader reader;
+    private final boolean lossAccepted;
+    private final Set<String> skipped = new LinkedHashSet<>();
 
     public RestoreSources(ObjectStore store) {
+        this(store, false);
+    }
+
+    /**
+     * @param lossAccepted whether an older image or checkpoint may replace an unusable one, and
+     *     whether objects may be lost
+     */
+    public RestoreSources(ObjectStore store, boolean lossAccepted) {
         this.store = store;
-        this.reader = new BucketReader(store);
+        this.reader = new BucketReader(store, lossAccepted ? skipped::add : null);
+        this.lossAccepted = lossAccepted;
+    }
+
+    /** Describes the images and checkpoints that {@link #select} has skipped. */
+    public List<String> skipped() {
+        return List.copyOf(skipped);
+    }
+
+    /**
+     * Checks that the store has every object of the state, unless the loss is accepted.
+     *
+     * @throws ObjectStoreException otherwise
+     */
+    public void requireComplete(StoredBackup state) {
+        if (lossAccepted) return;
+        List<LostObjects.LostObject> lost =
+                state.manifests().stream()
+                        .flatMap(each -> LostObjects.find(store, each).stream())
+                        .toList();
+        if (!lost.isEmpty()) throw LostObjects.refusal(lost);
     }
 
     /** Returns the message for a restore flag on a node without an object store. */
@@ -92,8 +125,7 @@ public final class RestoreSources {
                                                                                 && name.equals(
                                                                                         BucketReader
                                                                                                 .LATEST_STATE)
-                                                                        ? reader.latestState(
-                                                                                cluster, now)
+                                                                        ? latestState(cluster, now)
                                                                         : Optional.empty())
                                                 .stream())
                         .toList();
@@ -126,16 +158,10 @@ public final class RestoreSources {
 
     private StoredBackup newest(Instant now) {
         List<StoredCluster> current = reader.currentClusters();
-        if (current.size() > 1) {
-            throw refused(
-                    store.locate("")
-                            + " has the data of "
-                            + describe(current)
-                            + "; choose one with --restore-from-backup CLUSTER/latest");
-        }
+        if (current.size() > 1) throw refused(choices(current));
         return current.stream()
                 .findFirst()
-                .flatMap(only -> reader.latestState(only.cluster(), now))
+                .flatMap(only -> latestState(only.cluster(), now))
                 .orElseThrow(
                         () ->
                                 refused(
@@ -143,6 +169,46 @@ public final class RestoreSources {
                                                 + " has nothing to restore; check the bucket and"
                                                 + " the prefix, or remove --restore-from-bucket to"
                                                 + " start without data"));
+    }
+
+    private Optional<StoredBackup> latestState(String cluster, Instant now) {
+        try {
+            return reader.latestState(cluster, now);
+        } catch (ObjectStoreException failed) {
+            if (lossAccepted || failed.failure() != StoreFailure.CORRUPT) throw failed;
+            throw new ObjectStoreException(
+                    failed.failure(),
+                    failed.getMessage()
+                            + ". To restore an older state instead, repeat the command with"
+                            + " --accept-data-loss",
+                    failed);
+        }
+    }
+
+    private String choices(List<StoredCluster> current) {
+        return store.locate("")
+                + " has several histories, and cannot show which one is production's and which one"
+                + " is a drill's. Nothing was restored. Replace --restore-from-bucket with"
+                + " --restore-from-backup CLUSTER/latest: "
+                + current.stream().map(RestoreSources::choice).collect(Collectors.joining("; "));
+    }
+
+    private static String choice(StoredCluster each) {
+        StoredCluster.ClusterOrigin origin = each.origin();
+        String history;
+        if (origin == null) {
+            history = "the original";
+        } else if (origin.backup().equals(BucketReader.LATEST_STATE)) {
+            history =
+                    "restored at %s from the newest state of %s, with later writes of its own; choose it if that restore replaced production"
+                            .formatted(origin.restored(), origin.source());
+        } else {
+            history =
+                    "restored at %s from the backup %s of %s, without that cluster's later writes"
+                            .formatted(origin.restored(), origin.backup(), origin.source());
+        }
+        return "`--restore-from-backup %s/latest` restores cluster %s (last upload %s, %s)"
+                .formatted(each.cluster(), each.cluster(), each.lastUpload(), history);
     }
 
     /**

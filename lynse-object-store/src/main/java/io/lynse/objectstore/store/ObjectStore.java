@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Immutable objects under string keys. Keys are relative to the configured prefix, and use {@code
@@ -68,6 +69,11 @@ public interface ObjectStore extends AutoCloseable {
      * contains no secret.
      */
     String locate(String key);
+
+    /** Returns why this process must not change the store, as last observed. Never blocks. */
+    default Optional<String> readOnlyReason() {
+        return Optional.empty();
+    }
 
     @Override
     void close();

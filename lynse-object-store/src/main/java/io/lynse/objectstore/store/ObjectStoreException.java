@@ -38,4 +38,9 @@ public final class ObjectStoreException extends RuntimeException {
     public StoreFailure failure() {
         return failure;
     }
+
+    /** Returns whether the store works, but the object is missing or corrupt. */
+    public boolean isLostObject() {
+        return failure() == StoreFailure.MISSING || failure() == StoreFailure.CORRUPT;
+    }
 }

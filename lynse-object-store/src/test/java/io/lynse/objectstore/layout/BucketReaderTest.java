@@ -82,7 +82,8 @@ class BucketReaderTest {
         storeImage("b");
         assertThat(reader.currentClusters())
                 .extracting(StoredCluster::cluster)
-                .containsExactly("b");
+                .as("a restore without writes of its own replaces nothing")
+                .containsExactly("a");
         assertThat(reader.latestState("b", NOW).orElseThrow().manifests()).containsExactly(source);
 
         StoredManifest own = publish("b", GROUP, 6, 1);

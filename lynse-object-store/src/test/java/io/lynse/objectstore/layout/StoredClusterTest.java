@@ -20,17 +20,24 @@ class StoredClusterTest {
             List.of(
                     row("one cluster", "a", A),
                     row("unrelated clusters", "ba", A, original("b", 20)),
-                    row("a successor", "b", A, restored("b", "a", 11, 20)),
-                    row("a restore within the same second", "b", A, restored("b", "a", 10, 20)),
-                    row("the source keeps running", "ba", A, restored("b", "a", 5, 20)),
-                    row("a chain", "c", A, restored("b", "a", 11, 20), restored("c", "b", 21, 30)),
+                    row("a restore without later writes", "a", A, restored("b", "a", 20, false)),
                     row(
-                            "a second restore",
-                            "c",
+                            "a drill or a successor with writes",
+                            "ba",
                             A,
-                            restored("b", "a", 11, 20),
-                            restored("c", "a", 21, 30)),
-                    row("another cluster's successor", "ca", A, restored("c", "b", 21, 30)));
+                            restored("b", "a", 20, true)),
+                    row("the source has uploaded last", "ab", A, restored("b", "a", 5, true)),
+                    row(
+                            "a drill of a successor",
+                            "ba",
+                            A,
+                            restored("b", "a", 20, true),
+                            restored("c", "b", 30, false)),
+                    row(
+                            "the source's objects were deleted",
+                            "ca",
+                            A,
+                            restored("c", "b", 30, false)));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -48,10 +55,12 @@ class StoredClusterTest {
         return new StoredCluster(id, Instant.ofEpochSecond(lastUpload), null);
     }
 
-    private static StoredCluster restored(String id, String source, long at, long lastUpload) {
+    private static StoredCluster restored(
+            String id, String source, long lastUpload, boolean diverged) {
         return new StoredCluster(
                 id,
                 Instant.ofEpochSecond(lastUpload),
-                new ClusterOrigin(source, Instant.ofEpochSecond(at)));
+                new ClusterOrigin(
+                        source, "latest", Instant.ofEpochSecond(lastUpload - 1), diverged));
     }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.stream.Stream;
 
 class SweepPolicyTest {
     private static final ShardGroupId GROUP = new ShardGroupId("g");
@@ -113,7 +114,7 @@ class SweepPolicyTest {
     private static List<ObjectInfo> garbage(List<ObjectInfo> listing, StoredManifest... roots) {
         var byKey = new HashMap<String, StoredManifest>();
         for (StoredManifest root : roots) byKey.put(root.key(), root);
-        return SweepPolicy.garbage("c", listing, CUTOFF, byKey, List.of(BACKUP));
+        return SweepPolicy.garbage("c", listing, CUTOFF, byKey, Stream.of(BACKUP));
     }
 
     private static Arguments kept(String what, ObjectInfo object) {

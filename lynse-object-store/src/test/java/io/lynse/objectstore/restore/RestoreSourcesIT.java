@@ -56,6 +56,45 @@ class RestoreSourcesIT {
     }
 
     @Test
+    void aDrillOfAnOlderBackupNeverReplacesItsSource() {
+        StoredManifest backedUp = publish(store, "a", 1, 1);
+        StoredManifest newest = publish(store, "a", 2, 1);
+        var plan =
+                new StoredRestorePlan(
+                        "drill", NOW, new StoredBackup("a", "b", NOW, null, List.of(backedUp)));
+        store.put(plan.key(), plan.encode());
+        publish(store, "drill", 1, 1);
+        assertThatThrownBy(() -> sources.select("", NOW))
+                .hasMessageContainingAll(
+                        "--restore-from-backup a/latest", "--restore-from-backup drill/latest");
+        assertThat(sources.select("a/latest", NOW).manifests()).containsExactly(newest);
+    }
+
+    @Test
+    void aRestoreOfTheNewestStateIsAChoiceOnlyAfterItsOwnWrites() {
+        StoredManifest newest = publish(store, "a", 1, 1);
+        var plan = new StoredRestorePlan("b", NOW, sources.select("", NOW));
+        store.put(plan.key(), plan.encode());
+        publish(store, "b", 1, 1);
+        assertThat(sources.select("", NOW).manifests()).containsExactly(newest);
+        publish(store, "b", 2, 1);
+        assertThatThrownBy(() -> sources.select("", NOW))
+                .hasMessageContainingAll("a/latest", "b/latest");
+    }
+
+    @Test
+    void anOlderManifestReplacesACorruptOneOnlyIfTheLossIsAccepted() {
+        StoredManifest older = publish(store, "a", 1, 1);
+        String corrupt = publish(store, "a", 2, 1).key();
+        store.put(corrupt, new byte[3]);
+        assertThatThrownBy(() -> sources.select("", NOW))
+                .hasMessageContainingAll(corrupt, "--accept-data-loss");
+        var accepting = new RestoreSources(store, true);
+        assertThat(accepting.select("", NOW).manifests()).containsExactly(older);
+        assertThat(accepting.skipped()).singleElement().asString().contains(corrupt);
+    }
+
+    @Test
     void aManifestWithACollectionThatTheImageLacksIsReplacedByAnOlderOne() {
         publish(store, "a", 1, 1);
         StoredManifest known = publish(store, "a", 2, 2);

@@ -19,6 +19,7 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.shard.backup.CheckpointImage;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.IndexBuildWaiter;
@@ -33,6 +34,7 @@ import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUpProgress;
+import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.wire.BulkMessage;
@@ -581,7 +583,12 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                     member.restore(
                                     request.getClusterId(),
                                     group,
-                                    request.getManifestKey(),
+                                    new RestoreRequest(
+                                            request.getManifestKey(),
+                                            request.getAcceptDataLoss()
+                                                    ? BucketLayout.groupLosses(
+                                                            request.getClusterId(), group)
+                                                    : null),
                                     Deadlines.current())
                             .ifPresent(progress -> out.setProgress(rebuildProgress(progress)));
                     return out.build();

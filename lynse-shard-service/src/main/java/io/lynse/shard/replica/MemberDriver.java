@@ -24,6 +24,7 @@ import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.snapshot.CatchUpProgress;
+import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
@@ -437,7 +438,7 @@ public final class MemberDriver implements AutoCloseable {
      *     other data, or if the attempt has failed
      */
     public Optional<CatchUpProgress> restore(
-            String clusterId, ShardGroupId group, String manifestKey, Deadline deadline) {
+            String clusterId, ShardGroupId group, RestoreRequest request, Deadline deadline) {
         Running current = running;
         if (current == null || !belongsTo(clusterId, group)) {
             throw new LynseException(
@@ -445,9 +446,9 @@ public final class MemberDriver implements AutoCloseable {
                             "this node has not joined shard group " + group + " yet", RETRY_AFTER));
         }
         Optional<String> failure =
-                await(current.loop().submit(() -> current.member().restore(manifestKey)), deadline);
+                await(current.loop().submit(() -> current.member().restore(request)), deadline);
         if (failure.isPresent()) throw new LynseException(new LynseError.Conflict(failure.get()));
-        return MemberRestore.isInstalled(storage, manifestKey)
+        return MemberRestore.isInstalled(storage, request.manifestKey())
                 ? Optional.empty()
                 : Optional.of(rebuild.progress());
     }

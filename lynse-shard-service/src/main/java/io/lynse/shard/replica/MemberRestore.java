@@ -3,6 +3,7 @@ package io.lynse.shard.replica;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.snapshot.StoredSnapshots;
+import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.directory.AtomicFile;
 import io.lynse.storage.snapshot.SnapshotContents;
@@ -35,15 +36,15 @@ final class MemberRestore {
     }
 
     private final LocalReplica storage;
-    private final String manifestKey;
+    private final RestoreRequest request;
     private volatile @Nullable SnapshotReceiver receiver;
     private volatile boolean cancelled;
     private volatile boolean ended;
     private volatile @Nullable String failure;
 
-    MemberRestore(LocalReplica storage, String manifestKey) {
+    MemberRestore(LocalReplica storage, RestoreRequest request) {
         this.storage = storage;
-        this.manifestKey = manifestKey;
+        this.request = request;
     }
 
     /** Returns whether the member has exactly the data of this manifest. */
@@ -60,7 +61,7 @@ final class MemberRestore {
     void run(StoredSnapshots source, Installation installation) {
         try (SnapshotReceiver staging = storage.snapshotReceiver()) {
             receiver = staging;
-            SnapshotContents contents = source.stage(manifestKey, staging, () -> cancelled);
+            SnapshotContents contents = source.stage(request, staging, () -> cancelled);
             if (contents == null) {
                 failure =
                         "the restore was cancelled, because the member has a primary or another"
@@ -69,7 +70,7 @@ final class MemberRestore {
             }
             AtomicFile.write(
                     storage.directory().resolve(MARKER_FILE),
-                    marker(manifestKey, contents.applied()));
+                    marker(request.manifestKey(), contents.applied()));
             if (!installation.install(staging).get()) failure = "the member is no longer empty";
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -77,7 +78,7 @@ final class MemberRestore {
         } catch (ExecutionException | RuntimeException failed) {
             failure = String.valueOf(failed.getMessage());
             log.atWarn()
-                    .addKeyValue("manifest", manifestKey)
+                    .addKeyValue("manifest", request.manifestKey())
                     .addKeyValue("reason", failure)
                     .log("restore from the object store failed");
         } finally {
@@ -89,8 +90,8 @@ final class MemberRestore {
         cancelled = true;
     }
 
-    boolean isFor(String key) {
-        return manifestKey.equals(key);
+    boolean isFor(RestoreRequest other) {
+        return request.manifestKey().equals(other.manifestKey());
     }
 
     boolean hasEnded() {

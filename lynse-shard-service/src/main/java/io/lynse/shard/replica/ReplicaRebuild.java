@@ -7,6 +7,7 @@ import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.snapshot.RemoteSnapshotSources;
 import io.lynse.shard.snapshot.StoredSnapshots;
+import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.SnapshotReceiver;
@@ -72,16 +73,16 @@ public final class ReplicaRebuild implements AutoCloseable {
      *
      * @return why the previous attempt for this manifest failed, in which case none is started
      */
-    Optional<String> restore(String manifestKey, MemberRestore.Installation installation) {
+    Optional<String> restore(RestoreRequest request, MemberRestore.Installation installation) {
         MemberRestore current = restore;
-        if (current != null && current.isFor(manifestKey)) {
+        if (current != null && current.isFor(request)) {
             if (!current.hasEnded()) return Optional.empty();
             restore = null;
             restoreFailure = current.failure();
             return Optional.ofNullable(current.failure());
         }
         cancelRestore();
-        var next = new MemberRestore(storage, manifestKey);
+        var next = new MemberRestore(storage, request);
         restore = next;
         mayHaveStagedFiles = true;
         runAsync(() -> next.run(stored, installation));

@@ -23,6 +23,7 @@ import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
+import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.log.LogFailedException;
@@ -355,8 +356,9 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
      *
      * @return why the restore has failed or is not possible, or empty if it is running or complete
      */
-    Optional<String> restore(String manifestKey) {
-        if (MemberRestore.isInstalled(storageState.storage(), manifestKey)) return Optional.empty();
+    Optional<String> restore(RestoreRequest request) {
+        if (MemberRestore.isInstalled(storageState.storage(), request.manifestKey()))
+            return Optional.empty();
         if (!core.isRestorable()) {
             return Optional.of(
                     "the member has other data, which a restore never replaces; use force-promote");
@@ -368,7 +370,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         }
         return storageState
                 .rebuild()
-                .restore(manifestKey, receiver -> loop.submit(() -> installRestored(receiver)));
+                .restore(request, receiver -> loop.submit(() -> installRestored(receiver)));
     }
 
     private boolean installRestored(SnapshotReceiver receiver) {

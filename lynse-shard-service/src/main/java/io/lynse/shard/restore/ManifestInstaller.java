@@ -1,9 +1,12 @@
 package io.lynse.shard.restore;
 
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.LostObjects;
+import io.lynse.objectstore.layout.LostObjects.LostObject;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.restore.LossReports;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -22,23 +25,28 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
  * Fetches the checkpoint of a manifest from the object store. The files pass through the {@link
  * SnapshotReceiver}, so the replica is unchanged until all of them are verified, and a later
- * attempt reuses the staged files. Blocks in the store stay there; only their existence and length
- * are checked.
+ * attempt reuses the staged files. Blocks in the store stay there; their existence and length are
+ * checked, and the checksums of the first ones.
  *
  * <p>All methods block. They throw {@link ObjectStoreException}, whose message names the object and
  * the fix.
  */
 public final class ManifestInstaller implements StoredSnapshots {
     private static final int CHUNK_BYTES = 1 << 20;
-    private static final String FIX =
-            "; put an intact copy of the object back, or restore another backup";
+
+    /**
+     * Unless a loss is accepted, a restore downloads at most this much of the blocks to verify
+     * them.
+     */
+    private static final long VERIFIED_BLOCK_BYTES_MAX = 256L << 20;
 
     private final ObjectStore store;
 
@@ -56,37 +64,112 @@ public final class ManifestInstaller implements StoredSnapshots {
 
     @Override
     public @Nullable SnapshotContents stage(
-            String manifestKey, SnapshotReceiver receiver, BooleanSupplier cancelled) {
-        return stage(new BucketReader(store).manifestOrCopy(manifestKey), receiver, cancelled);
+            RestoreRequest request, SnapshotReceiver receiver, BooleanSupplier cancelled) {
+        return stage(
+                new BucketReader(store).manifestOrCopy(request.manifestKey()),
+                request.lossReportKey(),
+                receiver,
+                cancelled);
     }
 
     /**
      * Fetches and verifies the files. {@link LocalReplica#install} then installs them.
      *
+     * @param lossReportKey null if a lost object is an error; otherwise where to list what is left
+     *     out
      * @return the checkpoint's contents, or null if {@code cancelled} returned true
      */
     public @Nullable SnapshotContents stage(
-            StoredManifest manifest, SnapshotReceiver receiver, BooleanSupplier cancelled) {
-        requireBlocks(manifest);
-        receiver.begin(checkpoint(manifest));
-        var chunk = new byte[CHUNK_BYTES];
-        for (MissingRange range : receiver.missing()) {
-            if (!fetch(manifest.files().get(range.file()), range, receiver, chunk, cancelled))
-                return null;
+            StoredManifest manifest,
+            @Nullable String lossReportKey,
+            SnapshotReceiver receiver,
+            BooleanSupplier cancelled) {
+        boolean lossAccepted = lossReportKey != null;
+        var lost = new LinkedHashMap<String, LostObject>();
+        LostObjects.find(store, manifest).forEach(each -> lost.put(each.key(), each));
+        requireTolerable(manifest, lost, lossAccepted);
+        int known;
+        // A file that turns out to be corrupt changes the set of files to stage.
+        do {
+            known = lost.size();
+            List<ManifestFile> files = new ManifestSalvage(manifest, lost.keySet()).files();
+            receiver.begin(checkpoint(manifest, files));
+            var chunk = new byte[CHUNK_BYTES];
+            for (MissingRange range : receiver.missing()) {
+                ManifestFile file = files.get(range.file());
+                if (isLost(file.key(), lost, () -> fetch(file, range, receiver, chunk, cancelled)))
+                    requireTolerable(manifest, lost, lossAccepted);
+                if (cancelled.getAsBoolean()) return null;
+            }
+        } while (lost.size() > known);
+        verifyBlocks(manifest, lost, lossAccepted, cancelled);
+        if (cancelled.getAsBoolean()) return null;
+        if (lossReportKey != null && !lost.isEmpty()) {
+            LossReports.record(
+                    store,
+                    lossReportKey,
+                    new ManifestSalvage(manifest, lost.keySet()).apply(receiver.salvage()));
         }
         try {
             return receiver.verify(cancelled);
         } catch (CorruptSnapshotException unusable) {
             receiver.discard();
-            throw corrupt(manifest.key(), String.valueOf(unusable.getMessage()));
+            throw corrupt(manifest.key(), unusable.getMessage() + "; restore another backup");
         }
     }
 
-    private CheckpointManifest checkpoint(StoredManifest manifest) {
+    private static void requireTolerable(
+            StoredManifest manifest, Map<String, LostObject> lost, boolean lossAccepted) {
+        if (lost.isEmpty()) return;
+        if (!lossAccepted) throw LostObjects.refusal(List.copyOf(lost.values()));
+        for (ManifestFile file : manifest.files()) {
+            LostObject catalog = file.isCatalog() ? lost.get(file.key()) : null;
+            if (catalog != null) {
+                throw new ObjectStoreException(
+                        StoreFailure.MISSING,
+                        catalog.description()
+                                + ". No file of this checkpoint can be restored without it. Put an"
+                                + " intact copy back, or empty the data directories and restore"
+                                + " another backup or the newest state with --accept-data-loss",
+                        null);
+            }
+        }
+    }
+
+    /** Runs a read, and adds the object to {@code lost} if it is missing or corrupt. */
+    private static boolean isLost(String key, Map<String, LostObject> lost, Runnable read) {
+        try {
+            read.run();
+            return false;
+        } catch (ObjectStoreException failed) {
+            if (!failed.isLostObject()) throw failed;
+            lost.put(key, new LostObject(key, String.valueOf(failed.getMessage())));
+            return true;
+        }
+    }
+
+    private void verifyBlocks(
+            StoredManifest manifest,
+            Map<String, LostObject> lost,
+            boolean lossAccepted,
+            BooleanSupplier cancelled) {
+        var reader = new BucketReader(store);
+        long budget = lossAccepted ? Long.MAX_VALUE : VERIFIED_BLOCK_BYTES_MAX;
+        for (StoredManifest.ManifestBlock block : manifest.blocks()) {
+            for (ManifestSegment segment : block.segments()) {
+                budget -= segment.bytes();
+                if (budget < 0 || cancelled.getAsBoolean()) return;
+                if (isLost(segment.key(), lost, () -> reader.verify(segment.object())))
+                    requireTolerable(manifest, lost, lossAccepted);
+            }
+        }
+    }
+
+    private CheckpointManifest checkpoint(StoredManifest manifest, List<ManifestFile> files) {
         try {
             return new CheckpointManifest(
                     manifest.lsn(),
-                    manifest.files().stream()
+                    files.stream()
                             .map(ManifestFile::file)
                             .map(
                                     file ->
@@ -101,7 +184,7 @@ public final class ManifestInstaller implements StoredSnapshots {
         }
     }
 
-    private boolean fetch(
+    private void fetch(
             ManifestFile file,
             MissingRange range,
             SnapshotReceiver receiver,
@@ -110,7 +193,7 @@ public final class ManifestInstaller implements StoredSnapshots {
         long end = file.file().bytes();
         try (InputStream in = store.get(file.key(), range.from())) {
             for (long offset = range.from(); offset < end; ) {
-                if (cancelled.getAsBoolean()) return false;
+                if (cancelled.getAsBoolean()) return;
                 int length = in.readNBytes(chunk, 0, (int) Math.min(chunk.length, end - offset));
                 if (length == 0)
                     throw corrupt(file.key(), "it has " + offset + " bytes instead of " + end);
@@ -120,7 +203,6 @@ public final class ManifestInstaller implements StoredSnapshots {
                 }
                 offset += length;
             }
-            return true;
         } catch (IOException failed) {
             throw new ObjectStoreException(
                     StoreFailure.UNAVAILABLE,
@@ -133,39 +215,10 @@ public final class ManifestInstaller implements StoredSnapshots {
         }
     }
 
-    /** Lists each directory of blocks once, instead of sending one request per segment. */
-    private void requireBlocks(StoredManifest manifest) {
-        var listed = new HashSet<String>();
-        var lengths = new HashMap<String, Long>();
-        for (StoredManifest.ManifestBlock block : manifest.blocks()) {
-            for (ManifestSegment segment : block.segments()) {
-                String directory = segment.key().substring(0, segment.key().lastIndexOf('/') + 1);
-                if (listed.add(directory))
-                    store.list(directory).forEach(each -> lengths.put(each.key(), each.bytes()));
-                Long length = lengths.get(segment.key());
-                if (length == null) {
-                    throw new ObjectStoreException(
-                            StoreFailure.MISSING,
-                            "the object "
-                                    + store.locate(segment.key())
-                                    + " with events of log stream "
-                                    + block.stream()
-                                    + " does not exist"
-                                    + FIX,
-                            null);
-                }
-                if (length != segment.bytes())
-                    throw corrupt(
-                            segment.key(),
-                            "it has " + length + " bytes instead of " + segment.bytes());
-            }
-        }
-    }
-
     private ObjectStoreException corrupt(String key, String reason) {
         return new ObjectStoreException(
                 StoreFailure.CORRUPT,
-                "the object " + store.locate(key) + " is corrupt (" + reason + ")" + FIX,
+                "the object " + store.locate(key) + " is corrupt (" + reason + ")",
                 null);
     }
 }

@@ -12,6 +12,7 @@ import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredRestorePlan;
+import io.lynse.objectstore.restore.LossReports;
 import io.lynse.objectstore.restore.RestoreSources;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
@@ -60,6 +61,7 @@ public final class StandaloneRestore implements AutoCloseable {
     private volatile @Nullable SnapshotReceiver receiver;
     private volatile String failure = "";
     private volatile boolean running;
+    private volatile List<String> missing = List.of();
 
     public StandaloneRestore(LocalReplica storage, NodeMembership membership, HybridClock clock) {
         this.storage = storage;
@@ -95,7 +97,7 @@ public final class StandaloneRestore implements AutoCloseable {
                     settings.isRequested()
                             ? requested(store, settings, mayJoinCluster)
                             : interrupted(store, mayJoinCluster);
-            state.ifPresent(found -> begin(store, found));
+            state.ifPresent(found -> begin(store, found, settings.acceptDataLoss()));
         } catch (ObjectStoreException failed) {
             if (settings.isRequested() || !mayJoinCluster || Files.exists(marker()))
                 throw new StorageOpenException(String.valueOf(failed.getMessage()), failed);
@@ -107,9 +109,10 @@ public final class StandaloneRestore implements AutoCloseable {
 
     private Optional<StoredBackup> requested(
             ObjectStore store, RestoreSettings settings, boolean mayJoinCluster) {
+        var sources = new RestoreSources(store, settings.acceptDataLoss());
         StoredBackup state;
         try {
-            state = new RestoreSources(store).select(settings.fromBackup(), Instant.now());
+            state = sources.select(settings.fromBackup(), Instant.now());
         } catch (ObjectStoreException unusable) {
             // A wiped member must rejoin its cluster, even if the flag names a deleted backup.
             if (!mayJoinCluster || !hasOnlyClusters(new BucketReader(store))) throw unusable;
@@ -131,8 +134,10 @@ public final class StandaloneRestore implements AutoCloseable {
                             + " restore this node");
             return Optional.empty();
         }
+        sources.requireComplete(state);
         var plan = new StoredRestorePlan(storage.nodeId().value(), Instant.now(), state);
         store.put(plan.key(), plan.encode());
+        LossReports.record(store, BucketLayout.planLosses(plan.cluster()), sources.skipped());
         return Optional.of(state);
     }
 
@@ -174,7 +179,7 @@ public final class StandaloneRestore implements AutoCloseable {
         return storage.directory().resolve("restoring");
     }
 
-    private void begin(ObjectStore store, StoredBackup state) {
+    private void begin(ObjectStore store, StoredBackup state, boolean lossAccepted) {
         source = state;
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
@@ -189,14 +194,14 @@ public final class StandaloneRestore implements AutoCloseable {
                 Thread.ofPlatform()
                         .daemon()
                         .name("lynse-restore")
-                        .start(() -> run(new ManifestInstaller(store), manifest));
+                        .start(() -> run(store, manifest, lossAccepted));
     }
 
-    private void run(ManifestInstaller installer, StoredManifest manifest) {
+    private void run(ObjectStore store, StoredManifest manifest, boolean lossAccepted) {
         try {
             do {
                 try {
-                    attempt(installer, manifest);
+                    attempt(store, manifest, lossAccepted);
                     if (!storage.lastLsn().equals(Lsn.NONE)) AtomicFile.delete(marker());
                     return;
                 } catch (RuntimeException failed) {
@@ -213,12 +218,16 @@ public final class StandaloneRestore implements AutoCloseable {
         }
     }
 
-    private void attempt(ManifestInstaller installer, StoredManifest manifest) {
+    private void attempt(ObjectStore store, StoredManifest manifest, boolean lossAccepted) {
         try (SnapshotReceiver staging = storage.snapshotReceiver()) {
             receiver = staging;
+            String self = storage.nodeId().value();
+            String report = lossAccepted ? BucketLayout.groupLosses(self, manifest.group()) : null;
             SnapshotContents contents =
-                    installer.stage(manifest, staging, () -> closed.getCount() == 0);
+                    new ManifestInstaller(store)
+                            .stage(manifest, report, staging, () -> closed.getCount() == 0);
             if (contents == null) return;
+            missing = LossReports.read(store, self);
             // The next write claims an epoch above those of the restored log. The membership file
             // must exist before the log has entries.
             Epoch seen =
@@ -268,7 +277,8 @@ public final class StandaloneRestore implements AutoCloseable {
                                                 new RestoreSummary.RestoredGroup(
                                                         BucketLayout.STANDALONE_GROUP.value(),
                                                         !running,
-                                                        state.completeUntil().orElse(null)))));
+                                                        state.completeUntil().orElse(null))),
+                                        missing));
     }
 
     /**

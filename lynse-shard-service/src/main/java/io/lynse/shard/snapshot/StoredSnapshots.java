@@ -9,6 +9,14 @@ import java.util.function.BooleanSupplier;
 
 /** Provides snapshots from the object store. */
 public interface StoredSnapshots {
+    /**
+     * The checkpoint to install.
+     *
+     * @param lossReportKey null if a lost object is an error; otherwise where to list what is left
+     *     out
+     */
+    record RestoreRequest(String manifestKey, @Nullable String lossReportKey) {}
+
     /** The source of a node without an object store. */
     StoredSnapshots NONE =
             (_, _, _) -> {
@@ -24,5 +32,5 @@ public interface StoredSnapshots {
      * @throws RuntimeException with a message for the operator
      */
     @Nullable SnapshotContents stage(
-            String manifestKey, SnapshotReceiver receiver, BooleanSupplier cancelled);
+            RestoreRequest request, SnapshotReceiver receiver, BooleanSupplier cancelled);
 }

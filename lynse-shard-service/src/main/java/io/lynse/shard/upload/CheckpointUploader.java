@@ -47,6 +47,7 @@ public final class CheckpointUploader implements AutoCloseable {
         final ManifestPublisher publisher;
         final UploadSchedule schedule;
         String manifestKey = "";
+        boolean inspectionRequested;
 
         /** Completes with the result of the next upload that starts. */
         CompletableFuture<String> nextResult = new CompletableFuture<>();
@@ -139,7 +140,8 @@ public final class CheckpointUploader implements AutoCloseable {
             if (current == null) {
                 throw UploadSource.unavailable("this node is not a serving primary");
             }
-            if (current.schedule.covers(source.lastChange())) return current.manifestKey;
+            // The store may have lost objects of a restore point that has every write.
+            current.inspectionRequested = true;
             result = current.nextResult;
             current.schedule.request();
             startIfDue(current);
@@ -221,7 +223,9 @@ public final class CheckpointUploader implements AutoCloseable {
                             ? UploadReport.inactive(location)
                             : current.schedule
                                     .report(location, blocks, System.nanoTime())
-                                    .orError(blockError));
+                                    .orError(store.readOnlyReason().orElse(""))
+                                    .orError(blockError)
+                                    .orError(current.publisher.losses()));
         }
     }
 
@@ -267,7 +271,11 @@ public final class CheckpointUploader implements AutoCloseable {
             current.nextResult = new CompletableFuture<>();
             current.schedule.onStart();
             // After a failure, reading first avoids a checkpoint and a lease during an outage.
-            inspect = current.manifestKey.isEmpty() || current.schedule.isFailing();
+            inspect =
+                    current.manifestKey.isEmpty()
+                            || current.schedule.isFailing()
+                            || current.inspectionRequested;
+            current.inspectionRequested = false;
         }
         try {
             result.complete(upload(current, inspect));
@@ -283,12 +291,12 @@ public final class CheckpointUploader implements AutoCloseable {
     private String upload(Term current, boolean inspect) {
         long startNanos = System.nanoTime();
         Lsn lastChange = source.lastChange();
-        if (inspect) {
+        if (inspect || current.publisher.hasSuccessor()) {
             StoredManifest found = current.publisher.inspect().orElse(null);
             if (found != null
                     && source.isInHistory(found.epoch(), found.lsn())
                     && source.hasOnlyChecksums(found.lsn(), lastChange)
-                    && current.publisher.isRestorable(found)) {
+                    && current.publisher.hasFiles(found)) {
                 return onCovered(current, found, lastChange, startNanos, false);
             }
             synchronized (this) {

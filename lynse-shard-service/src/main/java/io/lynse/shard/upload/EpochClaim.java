@@ -2,6 +2,7 @@ package io.lynse.shard.upload;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.objectstore.claim.SweepHold;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.store.ObjectStore;
@@ -51,19 +52,12 @@ final class EpochClaim {
                         <= 0) {
             return !claims.isEmpty();
         }
-        holdSweeps(store, target.cluster());
+        SweepHold.store(store, target.cluster());
         throw new LynseException(
                 new LynseError.Conflict(
                         "uploads and sweeps are suspended, because another node with a copy of"
                                 + " this data directory writes to "
                                 + store.locate(BucketLayout.clusterPrefix(target.cluster()))
                                 + ". Stop one of the two nodes, and restart the other"));
-    }
-
-    /** Stops the other node's sweeps, which would delete log blocks that only this node needs. */
-    static void holdSweeps(ObjectStore store, String cluster) {
-        String hold = BucketLayout.sweepHold(cluster);
-        if (!store.list(hold).isEmpty()) return;
-        store.put(hold, "Delete this object to resume sweeps.\n".getBytes(StandardCharsets.UTF_8));
     }
 }

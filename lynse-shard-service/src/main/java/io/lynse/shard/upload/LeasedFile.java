@@ -6,6 +6,7 @@ import io.lynse.objectstore.store.ObjectStore.ObjectContent;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.snapshot.FileChecksum;
 import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.streams.StreamSalvage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,16 @@ final class LeasedFile implements ObjectContent {
     @Override
     public InputStream open(long offset) {
         return new FileStream(offset);
+    }
+
+    /**
+     * Returns whether the upload failed because the file is a corrupt or unreadable log segment.
+     */
+    boolean isCorruptSegment() {
+        LynseException failed = failure;
+        return failed != null
+                && failed.error() instanceof LynseError.Internal
+                && StreamSalvage.isSegment(file.path());
     }
 
     /** Throws the local failure, if there was one. The store reports it as its own failure. */

@@ -3,8 +3,11 @@ package io.lynse.shard.upload;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.objectstore.claim.SweepHold;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.LostObjects;
+import io.lynse.objectstore.layout.LostObjects.LostObject;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
@@ -21,10 +24,12 @@ import io.lynse.streams.segment.SegmentObject;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads and replaces a group's restore point during one primary epoch, or during one run of a
@@ -42,6 +47,8 @@ final class ManifestPublisher {
     private @Nullable String aheadKey;
     private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
     private int uploadsUntilCheck;
+    private List<ManifestFile> inspectedFiles = List.of();
+    private volatile String losses = "";
     private volatile boolean replacementAllowed;
 
     ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target) {
@@ -88,6 +95,7 @@ final class ManifestPublisher {
                                 it ->
                                         !replacementAllowed
                                                 || it.epoch().compareTo(target.epoch()) >= 0);
+        found.ifPresent(manifest -> inspectedFiles = manifest.files());
         UploadPlan known = plan;
         if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
             requireNotAhead(found.get(), known == null ? target.epoch() : known.epoch());
@@ -127,7 +135,7 @@ final class ManifestPublisher {
                                         found.epoch(), found.lsn(), source.history()));
         if (!laterEpoch && !laterWrites) return;
         if (!source.isAsynchronous()) aheadKey = found.key();
-        if (target.needsEpoch()) EpochClaim.holdSweeps(store, target.cluster());
+        if (target.needsEpoch()) SweepHold.store(store, target.cluster());
         String manifests =
                 BucketLayout.manifestsPrefix(found.cluster(), found.group(), found.epoch());
         // A manifest of a lower epoch could never replace one of a later epoch.
@@ -147,41 +155,52 @@ final class ManifestPublisher {
                                         discard)));
     }
 
+    /** Returns whether a later epoch has objects, in which case {@link #inspect} must run again. */
+    boolean hasSuccessor() {
+        UploadPlan known = plan;
+        return known != null
+                && !target.needsEpoch()
+                && bucket.highestEpoch(target.cluster(), target.group()).compareTo(known.epoch())
+                        > 0;
+    }
+
+    /** Returns what the restore point lacks, or the empty string. Thread-safe. */
+    String losses() {
+        return losses;
+    }
+
     /**
-     * Returns whether the store has all files of a manifest.
-     *
-     * @throws LynseException Conflict if it has the files, but lacks a log block
+     * Returns whether the store has all files of a manifest. Another upload cannot replace a lost
+     * block.
      */
-    boolean isRestorable(StoredManifest manifest) {
-        if (!missingFiles(manifest.files()).isEmpty()) return false;
-        requireBlocks(manifest);
-        return true;
+    boolean hasFiles(StoredManifest manifest) {
+        Set<String> lost = findLosses(manifest);
+        UploadPlan known = plan;
+        if (known != null) plan = known.lost(lost);
+        return manifest.files().stream().noneMatch(file -> lost.contains(file.key()));
+    }
+
+    private Set<String> findLosses(StoredManifest manifest) {
+        List<LostObject> lost = LostObjects.find(store, manifest);
+        losses =
+                lost.isEmpty()
+                        ? ""
+                        : "the restore point is incomplete: "
+                                + LostObjects.describe(lost)
+                                + ". All other data is uploaded. The store has lost the objects, or"
+                                + " their local files are corrupt. Put intact copies back, or wait"
+                                + " until the events expire; until then, a restore needs"
+                                + " --accept-data-loss";
+        return lost.stream().map(LostObject::key).collect(Collectors.toSet());
     }
 
     private Set<String> missingFiles(List<ManifestFile> files) {
         return bucket.missingKeys(files.stream().map(ManifestFile::key).toList());
     }
 
-    private void requireBlocks(StoredManifest manifest) {
-        Set<String> missing =
-                bucket.missingKeys(
-                        manifest.blocks().stream()
-                                .flatMap(block -> block.segments().stream())
-                                .map(ManifestSegment::key)
-                                .toList());
-        if (missing.isEmpty()) return;
-        throw new LynseException(
-                new LynseError.Conflict(
-                        ("the restore point is incomplete, because the store has lost log segments"
-                             + " (%d, including %s). Put the objects back, or wait until they"
-                             + " expire")
-                                .formatted(
-                                        missing.size(), store.locate(missing.iterator().next()))));
-    }
-
     /**
      * Takes a checkpoint, uploads its missing files, and then stores its manifest. A lost log block
-     * is reported after that, so that the other data still reaches the store.
+     * or a corrupt log segment does not fail the upload; see {@link #losses}.
      */
     StoredManifest publish() {
         source.requireIntact();
@@ -194,10 +213,12 @@ final class ManifestPublisher {
             plan = known.lost(missingFiles(known.files()));
         }
         StoredManifest manifest;
+        var corrupt = new HashSet<String>();
         try (SnapshotLease lease = source.lease()) {
             StreamInventory inventory = StreamInventory.of(lease);
             manifest =
-                    uploadFiles(lease)
+                    uploadFiles(lease, corrupt)
+                            .omitting(corrupt)
                             .manifest(
                                     lease.lsn(),
                                     completeUntil,
@@ -211,12 +232,13 @@ final class ManifestPublisher {
         claimEpoch();
         source.requireTarget(target);
         store.put(manifest.key(), manifest.encode());
-        if (check) requireBlocks(manifest);
+        if (check || !corrupt.isEmpty() || !losses.isEmpty()) findLosses(manifest);
         uploadsUntilCheck = (check ? UPLOADS_PER_CHECK : uploadsUntilCheck) - 1;
         return manifest;
     }
 
-    private UploadPlan uploadFiles(SnapshotLease lease) {
+    /** Adds the keys of corrupt log segments to {@code corrupt}. */
+    private UploadPlan uploadFiles(SnapshotLease lease, Set<String> corrupt) {
         List<SnapshotFile> files =
                 lease.manifest().files().stream().map(ManifestPublisher::file).toList();
         UploadPlan attempt =
@@ -228,13 +250,40 @@ final class ManifestPublisher {
             try {
                 store.put(missing.key(), missing.file().bytes(), content);
             } catch (ObjectStoreException failed) {
-                content.rethrowFailure();
-                throw failed;
+                // With an in-sync replica, a failover follows the scrub, and the next primary
+                // uploads a complete checkpoint.
+                if (content.isCorruptSegment() && source.hasInSyncReplica()) source.requestScrub();
+                if (!content.isCorruptSegment() || source.hasInSyncReplica()) {
+                    content.rethrowFailure();
+                    throw failed;
+                }
+                if (!copyFromRestorePoint(missing)) {
+                    corrupt.add(missing.key());
+                    continue;
+                }
             }
             attempt = attempt.uploaded(missing);
             plan = attempt;
         }
         return attempt;
+    }
+
+    /** Returns false unless an earlier epoch has stored the file before it became corrupt. */
+    private boolean copyFromRestorePoint(ManifestFile missing) {
+        ManifestFile stored =
+                inspectedFiles.stream()
+                        .filter(each -> each.file().equals(missing.file()))
+                        .findFirst()
+                        .orElse(null);
+        if (stored == null) return false;
+        try {
+            bucket.verify(stored.object());
+        } catch (ObjectStoreException failed) {
+            if (!failed.isLostObject()) throw failed;
+            return false;
+        }
+        store.put(missing.key(), missing.file().bytes(), offset -> store.get(stored.key(), offset));
+        return true;
     }
 
     static SnapshotFile file(CheckpointFile file) {

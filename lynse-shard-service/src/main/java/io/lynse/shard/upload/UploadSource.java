@@ -2,6 +2,7 @@ package io.lynse.shard.upload;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** The member whose data is uploaded: its role, its log and its snapshots. Thread-safe. */
@@ -72,10 +74,27 @@ final class UploadSource implements AutoCloseable {
         }
     }
 
+    /** Returns whether another member can take over with intact data. */
+    boolean hasInSyncReplica() {
+        Assignment assignment = assignment();
+        return assignment != null
+                && assignment.view().replicas().stream()
+                        .anyMatch(each -> each.state() == ReplicaState.ACTIVE);
+    }
+
+    /**
+     * Starts a scrub, so that the member reports its corruption without waiting for the next pass.
+     */
+    void requestScrub() {
+        CompletableFuture<Void> _ = storage.requestScrub();
+    }
+
     /** Throws Unavailable if the member's data may be wrong. */
     void requireIntact() {
         MemberReport report = member.probe(null, "", Deadline.after(STATUS_TIMEOUT)).report();
-        if (report.integrity() != DataIntegrity.INTACT) {
+        // No failover can repair the only member. Its lease still refuses a corrupt collection.
+        boolean irreparable = report.integrity() == DataIntegrity.CORRUPT && !hasInSyncReplica();
+        if (report.integrity() != DataIntegrity.INTACT && !irreparable) {
             throw unavailable("this member's data is not intact: " + report.problem());
         }
         if (report.divergence() != null) {

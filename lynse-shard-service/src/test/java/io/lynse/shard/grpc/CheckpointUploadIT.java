@@ -189,7 +189,7 @@ class CheckpointUploadIT extends PromotedShard {
     }
 
     @Test
-    void aLostBlockFailsTheUploadsUntilItIsPutBack() throws IOException {
+    void aLostBlockIsReportedUntilItIsPutBackAndFailsNoUpload() throws IOException {
         write(1);
         uploadNow();
         String key = BucketLayout.blockSegment(CLUSTER, GROUP, new Epoch(1), 1, 7);
@@ -208,11 +208,12 @@ class CheckpointUploadIT extends PromotedShard {
                         List.of(block));
         store.put(manifest.key(), manifest.encode());
         restartInEpoch(2);
-        assertUploadFails(LynseError.Conflict.class, store.locate(key));
+        assertThat(uploadNow()).isEqualTo(manifest.key());
         assertThat(report().lastError()).contains(key);
 
         store.put(key, new byte[1]);
         assertThat(uploadNow()).isEqualTo(manifest.key());
+        assertThat(report().lastError()).isEmpty();
     }
 
     @Test

@@ -69,7 +69,7 @@ class ManifestInstallerIT {
             assertThatThrownBy(
                             () ->
                                     new ManifestInstaller(store)
-                                            .stage(manifest, receiver, () -> false))
+                                            .stage(manifest, null, receiver, () -> false))
                     .isInstanceOf(ObjectStoreException.class)
                     .hasMessageContainingAll(store.locate(key), reason);
         }

@@ -140,6 +140,18 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
 
     /**
+     * Returns the means to adapt the staged files before {@link #verify}, if the manifest omits
+     * lost files.
+     *
+     * @throws IllegalStateException if a file is incomplete
+     */
+    public SnapshotSalvage salvage() {
+        IncomingFiles staged = requireStarted();
+        staged.sync();
+        return new SnapshotSalvage(staged.files(), format);
+    }
+
+    /**
      * Verifies all files and rows, as startup and a scrub would, and makes them durable. This can
      * take a long time.
      *

@@ -91,8 +91,8 @@ final class BucketBugs {
                 group.keys().forEach(key -> roots.put(key, reader.manifest(key)));
             }
             var pinned = new ArrayList<StoredManifest>();
-            reader.backups(cluster).forEach(backup -> pinned.addAll(backup.manifests()));
-            return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned);
+            reader.backupManifests(cluster).forEach(pinned::add);
+            return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned.stream());
         }
     }
 }

@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-class GroupRestoreTest {
+class RestoredCatalogTest {
     @Test
     void adoptsOnlyTheMissingFieldsOfKnownCollections() {
         var known = new CollectionId(1);
@@ -65,7 +65,7 @@ class GroupRestoreTest {
                                 List.of(field("audio"), field("image")),
                                 new CollectionId(9),
                                 List.of(field("dropped"))));
-        assertThat(GroupRestore.missingVectorFields(authority.image(), catalog))
+        assertThat(RestoredCatalog.missingVectorFields(authority.image(), catalog))
                 .containsExactly(new Command.CreateVectorField(known, field("image")));
     }
 

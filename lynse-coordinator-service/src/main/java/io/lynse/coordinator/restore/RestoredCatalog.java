@@ -1,0 +1,94 @@
+package io.lynse.coordinator.restore;
+
+import io.lynse.coordinator.restore.GroupRestore.RestoreContext;
+import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Adds to the metadata what only a restored group knows. A stored image can predate the first write
+ * of a collection, which fixes its dimension, and the creation of a vector field. Any coordinator
+ * can repeat this step, so it survives a change of leader.
+ */
+final class RestoredCatalog {
+    private static final Logger log = LoggerFactory.getLogger(RestoredCatalog.class);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private RestoredCatalog() {}
+
+    /**
+     * Returns once the metadata describes the group's collections.
+     *
+     * @param fieldsDeadline after this time, a vector field that cannot be created is only logged,
+     *     because the rows are usable without it
+     * @throws LynseException if the step must be repeated, for example because only the leader can
+     *     create a field
+     */
+    static void adopt(RestoreContext context, ShardGroupImage group, Deadline fieldsDeadline) {
+        GroupCatalog catalog =
+                context.shards()
+                        .at(group.primary().uri())
+                        .listCollections(
+                                new GroupFence(group.id(), group.epoch()),
+                                Deadline.after(CALL_TIMEOUT));
+        ClusterImage image = context.authority().confirmedImage(Deadline.after(CALL_TIMEOUT));
+        for (CollectionInfo stored : catalog.collections()) {
+            if (stored.dimension() > 0
+                    && image.collection(stored.id())
+                            .filter(known -> known.dimension() == 0)
+                            .isPresent()) {
+                context.authority()
+                        .propose(
+                                new Command.FixDimension(stored.id(), stored.dimension()),
+                                Deadline.after(CALL_TIMEOUT));
+            }
+        }
+        try {
+            for (Command command : missingVectorFields(image, catalog)) {
+                context.gate()
+                        .requireForCommands(
+                                FormatLevel.ATTACHMENTS,
+                                Set.of(group.id()),
+                                Deadline.after(CALL_TIMEOUT));
+                context.commands().propose(command, Deadline.after(CALL_TIMEOUT));
+            }
+        } catch (LynseException failed) {
+            if (!fieldsDeadline.passed() && !(failed.error() instanceof LynseError.Conflict))
+                throw failed;
+            log.atWarn()
+                    .addKeyValue("group", group.id())
+                    .addKeyValue("reason", failed.getMessage())
+                    .log("restored vector fields are missing from the metadata; create them again");
+        }
+    }
+
+    /** Returns the commands that create the group's fields that the image lacks. */
+    static List<Command> missingVectorFields(ClusterImage image, GroupCatalog catalog) {
+        var commands = new ArrayList<Command>();
+        for (CollectionImage collection : image.collections().values()) {
+            for (VectorField field :
+                    catalog.vectorFields().getOrDefault(collection.id(), List.of())) {
+                if (collection.vectorField(field.name()).isEmpty())
+                    commands.add(new Command.CreateVectorField(collection.id(), field));
+            }
+        }
+        return commands;
+    }
+}

@@ -1,0 +1,176 @@
+package io.lynse.objectstore.claim;
+
+import io.lynse.files.PrivateFiles;
+import io.lynse.model.Deadline;
+import io.lynse.objectstore.layout.BucketKey;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Rejects the writes and deletions of a process whose data directory is a copy, or has been
+ * superseded by one. A clone has the ids of its original, so its manifests would become the restore
+ * points, and its sweeps would delete the original's blocks. {@link ClaimPolicy} describes the
+ * method.
+ */
+public final class ClaimedObjectStore implements ObjectStore {
+    private static final Logger log = LoggerFactory.getLogger(ClaimedObjectStore.class);
+
+    /** How long a verification covers files, blocks and deletions. */
+    private static final Duration VERIFIED_FOR = Duration.ofSeconds(1);
+
+    private static final Duration RENEWAL_INTERVAL_MAX = Duration.ofMinutes(1);
+
+    private final ObjectStore store;
+    private final DirectoryClaim claim;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Deadline verifiedUntil = Deadline.after(Duration.ZERO);
+
+    /**
+     * @param anchor a file of the data directory that is never rewritten. Until it exists, nothing
+     *     is checked.
+     */
+    public ClaimedObjectStore(ObjectStore store, Path anchor) {
+        this.store = store;
+        claim = new DirectoryClaim(store, anchor);
+    }
+
+    /** Creates an anchor, unless it exists. */
+    public static void createAnchor(Path anchor) {
+        try {
+            if (Files.exists(anchor)) return;
+            PrivateFiles.createDirectories(anchor.toAbsolutePath().resolveSibling("."));
+            Files.writeString(
+                    anchor,
+                    UUID.randomUUID() + "\n",
+                    StandardOpenOption.CREATE_NEW,
+                    StandardOpenOption.SYNC);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot create " + anchor + ": " + failure, failure);
+        }
+    }
+
+    /**
+     * Renews the claim in the background, so that an idle node detects a copy. The interval is
+     * limited to between a second and a minute. Returns this store.
+     */
+    public ClaimedObjectStore renewEvery(Duration interval) {
+        long millis =
+                Math.clamp(
+                        interval.toMillis(),
+                        VERIFIED_FOR.toMillis(),
+                        RENEWAL_INTERVAL_MAX.toMillis());
+        Thread.ofPlatform().daemon().name("lynse-store-claim").start(() -> run(millis));
+        return this;
+    }
+
+    private void run(long intervalMillis) {
+        try {
+            while (!closed.await(intervalMillis, TimeUnit.MILLISECONDS)) renew();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void renew() {
+        try {
+            claim.verify(null, true);
+        } catch (ObjectStoreException failed) {
+            log.atDebug().addKeyValue("reason", failed.getMessage()).log("claim not renewed");
+        } catch (RuntimeException unexpected) {
+            if (closed.getCount() > 0)
+                log.atError()
+                        .setCause(unexpected)
+                        .log("unexpected error in the renewal of a claim");
+        }
+    }
+
+    @Override
+    public void put(String key, long bytes, ObjectContent content) {
+        switch (BucketLayout.parse(key).orElse(null)) {
+            case null -> {} // A sweep hold or a report replaces nothing.
+            case BucketKey.RestorePlanKey _ -> {}
+            case BucketKey.FileKey file -> verifyUnlessRecent(file.cluster());
+            case BucketKey.BlockKey block -> verifyUnlessRecent(block.cluster());
+            case BucketKey root -> verify(root.cluster());
+        }
+        store.put(key, bytes, content);
+    }
+
+    @Override
+    public void delete(String key) {
+        BucketKey parsed = BucketLayout.parse(key).orElse(null);
+        // An operator can delete the backup of another cluster.
+        if (parsed == null || parsed instanceof BucketKey.BackupKey) verify(null);
+        else verifyUnlessRecent(parsed.cluster());
+        store.delete(key);
+    }
+
+    private void verifyUnlessRecent(String cluster) {
+        if (verifiedUntil.passed() || claim.problem().isPresent()) verify(cluster);
+    }
+
+    private void verify(@Nullable String cluster) {
+        Deadline until = Deadline.after(VERIFIED_FOR);
+        claim.verify(cluster, false);
+        if (cluster != null) verifiedUntil = until;
+    }
+
+    @Override
+    public Optional<String> readOnlyReason() {
+        return claim.problem();
+    }
+
+    @Override
+    public InputStream get(String key, long offset) {
+        return store.get(key, offset);
+    }
+
+    @Override
+    public InputStream get(String key, long offset, long bytes) {
+        return store.get(key, offset, bytes);
+    }
+
+    @Override
+    public List<ObjectInfo> list(String prefix) {
+        return store.list(prefix);
+    }
+
+    @Override
+    public List<String> listDirectories(String prefix) {
+        return store.listDirectories(prefix);
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return store.keepsDeletedVersions();
+    }
+
+    @Override
+    public String locate(String key) {
+        return store.locate(key);
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        store.close();
+    }
+}

@@ -1,0 +1,99 @@
+package io.lynse.objectstore.layout;
+
+import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.layout.StoredManifest.ReferencedObject;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the objects of a manifest that do not exist or have the wrong length. It reads no object.
+ */
+public final class LostObjects {
+    private static final int NAMED_MAX = 5;
+
+    /** The next steps after a restore has found a lost object. */
+    public static final String ADVICE =
+            "Put an intact copy back, or restore another backup. To restore everything else, and to"
+                + " list what is missing, repeat the command with --accept-data-loss (in a cluster,"
+                + " on every node)";
+
+    /**
+     * A missing or corrupt object.
+     *
+     * @param description names the object, its contents and the problem
+     */
+    public record LostObject(String key, String description) {}
+
+    private final ObjectStore store;
+    private final Set<String> listed = new HashSet<>();
+    private final Map<String, Long> lengths = new HashMap<>();
+
+    private LostObjects(ObjectStore store) {
+        this.store = store;
+    }
+
+    /** Returns the lost block segments, followed by the lost files. Lists each directory once. */
+    public static List<LostObject> find(ObjectStore store, StoredManifest manifest) {
+        var finder = new LostObjects(store);
+        var lost = new ArrayList<LostObject>();
+        for (ManifestBlock block : manifest.blocks()) {
+            for (ManifestSegment segment : block.segments()) {
+                finder.check(segment.object(), "events of log stream " + block.stream())
+                        .ifPresent(lost::add);
+            }
+        }
+        for (ManifestFile file : manifest.files()) {
+            finder.check(file.object(), "the file " + file.file().path()).ifPresent(lost::add);
+        }
+        return lost;
+    }
+
+    private Optional<LostObject> check(ReferencedObject object, String contents) {
+        String key = object.key();
+        String directory = key.substring(0, key.lastIndexOf('/') + 1);
+        if (listed.add(directory))
+            store.list(directory).forEach(each -> lengths.put(each.key(), each.bytes()));
+        Long length = lengths.get(key);
+        if (length != null && length == object.bytes()) return Optional.empty();
+        String problem =
+                length == null
+                        ? "does not exist"
+                        : "is corrupt (it has "
+                                + length
+                                + " bytes instead of "
+                                + object.bytes()
+                                + ")";
+        return Optional.of(
+                new LostObject(
+                        key,
+                        "the object " + store.locate(key) + " with " + contents + " " + problem));
+    }
+
+    /** Describes the first few objects, and counts the others. */
+    public static String describe(List<LostObject> lost) {
+        return lost.stream()
+                        .limit(NAMED_MAX)
+                        .map(LostObject::description)
+                        .collect(Collectors.joining("; "))
+                + (lost.size() > NAMED_MAX
+                        ? "; " + (lost.size() - NAMED_MAX) + " more objects are lost"
+                        : "");
+    }
+
+    /** Returns the error of a restore whose operator has not accepted the loss. */
+    public static ObjectStoreException refusal(List<LostObject> lost) {
+        return new ObjectStoreException(StoreFailure.MISSING, describe(lost) + ". " + ADVICE, null);
+    }
+}

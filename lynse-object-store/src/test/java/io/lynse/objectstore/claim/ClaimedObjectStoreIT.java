@@ -1,0 +1,134 @@
+package io.lynse.objectstore.claim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+
+class ClaimedObjectStoreIT {
+    private static final String IMAGE = BucketLayout.image("c", 1);
+    private static final String HOLD = BucketLayout.sweepHold("c");
+
+    private final Path directory;
+    private final ObjectStore store;
+
+    ClaimedObjectStoreIT(@TempDir Path directory) {
+        this.directory = directory;
+        store = new DirectoryObjectStore(directory.resolve("store"));
+        ClaimedObjectStore.createAnchor(directory.resolve("original"));
+        start("original").put(IMAGE, new byte[1]);
+    }
+
+    @Test
+    void aRestartedNodeKeepsOneClaim() {
+        start("original").put(IMAGE, new byte[1]);
+        start("original").renew();
+        assertThat(store.list("c/directories/")).hasSize(1);
+    }
+
+    @Test
+    void aCopyChangesNothingUntilItTakesOver() throws IOException {
+        copy();
+        ClaimedObjectStore copy = start("copy");
+        List<ObjectStore.ObjectInfo> before = store.list("");
+        assertReadOnly(copy);
+        assertThat(store.list("")).isEqualTo(before);
+        ClaimedObjectStore original = start("original");
+        original.put(IMAGE, new byte[1]);
+
+        Files.createFile(directory.resolve("copy.takeover"));
+        copy.put(IMAGE, new byte[1]);
+        assertThat(copy.readOnlyReason()).isEmpty();
+        assertThat(directory.resolve("copy.takeover")).doesNotExist();
+        assertReadOnly(original);
+        assertThat(store.list(HOLD)).hasSize(1);
+    }
+
+    @Test
+    void aSnapshotFromBeforeTheFirstClaimIsDetected() throws IOException {
+        Files.delete(directory.resolve("original.claim"));
+        assertReadOnly(start("original"));
+    }
+
+    @Test
+    void aCopyWithANewNodeIdIsAnotherDirectory() throws IOException {
+        copy();
+        ClaimedObjectStore copy = start("copy");
+        assertReadOnly(copy);
+        Files.writeString(directory.resolve("copy"), "another id");
+        copy.put(IMAGE, new byte[1]);
+        start("original").put(IMAGE, new byte[1]);
+        assertThat(store.list(HOLD)).isEmpty();
+    }
+
+    @Test
+    void aCopyWithoutAClaimFileIsDetectedByItsCreationTime() throws IOException {
+        Path anchor = directory.resolve("unclaimed");
+        ClaimedObjectStore.createAnchor(anchor);
+        FileTime earlier = FileTime.from(Instant.now().minusSeconds(3600));
+        Files.setLastModifiedTime(anchor, earlier);
+        Files.setLastModifiedTime(directory.resolve("store").resolve(IMAGE), earlier);
+        assumeThat(Files.readAttributes(anchor, BasicFileAttributes.class).creationTime())
+                .as("the file system records creation times")
+                .isGreaterThan(earlier);
+        assertReadOnly(start("unclaimed"));
+
+        start("original").put(IMAGE, new byte[1]);
+        assertReadOnly(start("unclaimed"));
+    }
+
+    @Test
+    void aCopyMayUseAnotherStore() throws IOException {
+        copy();
+        var other = new DirectoryObjectStore(directory.resolve("other"));
+        new ClaimedObjectStore(other, directory.resolve("copy")).put(IMAGE, new byte[1]);
+        assertThat(other.list(IMAGE)).hasSize(1);
+    }
+
+    @Test
+    void aVolumeSnapshotIsDetectedAfterTheOriginalsNextRenewal() throws IOException {
+        byte[] snapshot = Files.readAllBytes(directory.resolve("original.claim"));
+        ClaimedObjectStore original = start("original");
+        original.renew();
+        Files.write(directory.resolve("original.claim"), snapshot);
+        assertReadOnly(start("original"));
+        assertThat(store.list(HOLD)).hasSize(1);
+        original.put(IMAGE, new byte[1]);
+    }
+
+    private ClaimedObjectStore start(String name) {
+        return new ClaimedObjectStore(store, directory.resolve(name));
+    }
+
+    private void copy() throws IOException {
+        // File times have the resolution of a clock tick.
+        do {
+            Files.deleteIfExists(directory.resolve("copy"));
+            Files.copy(directory.resolve("original"), directory.resolve("copy"));
+        } while (Files.getAttribute(directory.resolve("copy"), "unix:ctime")
+                .equals(Files.getAttribute(directory.resolve("original"), "unix:ctime")));
+        Files.copy(directory.resolve("original.claim"), directory.resolve("copy.claim"));
+    }
+
+    private static void assertReadOnly(ClaimedObjectStore node) {
+        assertThatThrownBy(() -> node.put(IMAGE, new byte[2]))
+                .isInstanceOf(ObjectStoreException.class);
+        assertThatThrownBy(() -> node.delete(IMAGE)).isInstanceOf(ObjectStoreException.class);
+        assertThat(node.readOnlyReason()).get().asString().contains(".takeover");
+    }
+}

@@ -1,0 +1,92 @@
+package io.lynse.shard.restore;
+
+import io.lynse.model.CollectionId;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.storage.directory.DirectoryLayout;
+import io.lynse.storage.snapshot.SnapshotSalvage;
+import io.lynse.streams.StreamSalvage;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What remains of a manifest without some of its objects. A lost log segment takes only its events
+ * with it. Any other file takes its whole directory: a collection, the log streams or the log.
+ */
+final class ManifestSalvage {
+    private static final String LOG = DirectoryLayout.LOG + "/";
+
+    private final StoredManifest manifest;
+    private final Set<String> lostKeys;
+    private final Set<String> lostPaths = new HashSet<>();
+    private final Set<String> lostDirectories = new HashSet<>();
+
+    ManifestSalvage(StoredManifest manifest, Set<String> lostKeys) {
+        this.manifest = manifest;
+        this.lostKeys = Set.copyOf(lostKeys);
+        for (ManifestFile file : manifest.files()) {
+            if (!lostKeys.contains(file.key())) continue;
+            String path = file.file().path();
+            lostPaths.add(path);
+            if (!StreamSalvage.isSegment(path)) lostDirectories.add(directory(path));
+        }
+    }
+
+    private static String directory(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+
+    /** Returns the files to stage. */
+    List<ManifestFile> files() {
+        return manifest.files().stream()
+                .filter(
+                        each ->
+                                !lostKeys.contains(each.key())
+                                        && !lostDirectories.contains(directory(each.file().path())))
+                .toList();
+    }
+
+    /** Adapts the staged files, and returns a description of each loss. */
+    List<String> apply(SnapshotSalvage staged) {
+        Set<CollectionId> emptied =
+                lostDirectories.stream()
+                        .filter(each -> !each.equals(LOG))
+                        .map(
+                                each ->
+                                        new CollectionId(
+                                                Long.parseLong(
+                                                        each.substring(
+                                                                each.indexOf('/') + 1,
+                                                                each.length() - 1))))
+                        .collect(Collectors.toSet());
+        Set<Long> lostBlocks =
+                manifest.blocks().stream()
+                        .filter(
+                                block ->
+                                        block.segments().stream()
+                                                .anyMatch(each -> lostKeys.contains(each.key())))
+                        .map(ManifestBlock::firstSequence)
+                        .collect(Collectors.toSet());
+        try {
+            var losses =
+                    new ArrayList<>(
+                            new StreamSalvage(lostPaths, lostKeys, lostBlocks).run(staged.files()));
+            losses.addAll(
+                    staged.run(emptied, lostDirectories.contains(LOG) ? manifest.epoch() : null));
+            return losses.stream()
+                    .map(loss -> "shard group " + manifest.group() + ": " + loss)
+                    .toList();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(
+                    "cannot rewrite the files in " + staged.files() + ": " + failure.getMessage(),
+                    failure);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.lynse.streams;
+
+import io.lynse.storage.dataset.StoredCollection;
+import io.lynse.storage.directory.DirectoryLayout;
+import io.lynse.streams.commit.StreamCommit;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.commit.StreamManifest.ListedBlock;
+import io.lynse.streams.commit.StreamManifest.ListedSegment;
+import io.lynse.streams.commit.StreamManifest.ListedStream;
+import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.SegmentObject;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Removes lost segments from the log streams of a snapshot that has not been installed yet. */
+public final class StreamSalvage {
+    private static final String DIRECTORY =
+            DirectoryLayout.COLLECTIONS + "/" + StoredCollection.RESERVED_ID + "/";
+
+    private final Set<String> lostPaths;
+    private final Set<String> lostKeys;
+    private final Set<Long> lostBlocks;
+    private final List<String> losses = new ArrayList<>();
+
+    /**
+     * @param lostPaths the lost files, relative to the snapshot
+     * @param lostKeys the lost segments of remote blocks
+     * @param lostBlocks the first sequence numbers of those blocks
+     */
+    public StreamSalvage(Set<String> lostPaths, Set<String> lostKeys, Set<Long> lostBlocks) {
+        this.lostPaths = lostPaths;
+        this.lostKeys = lostKeys;
+        this.lostBlocks = lostBlocks;
+    }
+
+    /** Returns whether a file of a snapshot is a log segment, which no other file depends on. */
+    public static boolean isSegment(String path) {
+        return path.startsWith(DIRECTORY) && path.endsWith(".seg");
+    }
+
+    /**
+     * Rewrites the stream manifest, and returns a description of each removed segment. Call it
+     * once.
+     */
+    public List<String> run(Path snapshot) throws IOException {
+        try (var directory = new StreamDirectory(snapshot.resolve(DIRECTORY))) {
+            StreamManifest manifest = directory.readLastManifest();
+            if (manifest == null) return List.of();
+            var streams = new ArrayList<ListedStream>();
+            for (ListedStream stream : manifest.streams()) {
+                List<ListedBlock> blocks =
+                        stream.blocks().stream()
+                                .map(block -> salvage(stream.name(), block))
+                                .filter(
+                                        block ->
+                                                !block.segments().isEmpty()
+                                                        || !block.objects().isEmpty())
+                                .toList();
+                if (!blocks.isEmpty()) streams.add(new ListedStream(stream.name(), blocks));
+            }
+            if (losses.isEmpty()) return List.of();
+            // The commit is not closed, because that would delete its files.
+            StreamCommit.prepare(
+                            directory,
+                            new StreamManifest(
+                                    manifest.generation(),
+                                    manifest.lsn(),
+                                    manifest.lastSequence(),
+                                    streams,
+                                    manifest.eventIds()))
+                    .finish();
+            return losses;
+        }
+    }
+
+    private ListedBlock salvage(String stream, ListedBlock block) {
+        var segments = new ArrayList<ListedSegment>();
+        for (ListedSegment segment : block.segments()) {
+            // The log's tail would replace the local segments of a lost block with its objects.
+            if (lostPaths.contains(DIRECTORY + segment.fileName())
+                    || lostBlocks.contains(block.firstSequence())) {
+                losses.add(describe(stream, segment.description(), segment.fileName()));
+            } else {
+                segments.add(segment);
+            }
+        }
+        var objects = new ArrayList<SegmentObject>();
+        for (SegmentObject object : block.objects()) {
+            if (lostKeys.contains(object.key()))
+                losses.add(describe(stream, object.description(), object.key()));
+            else objects.add(object);
+        }
+        return new ListedBlock(
+                block.firstSequence(),
+                block.firstArrivalMillis(),
+                block.lastArrivalMillis(),
+                block.sealed(),
+                segments,
+                objects);
+    }
+
+    private static String describe(String stream, SegmentDescription segment, String name) {
+        return "%s events of log stream %s from %s to %s (%s)"
+                .formatted(
+                        segment.events(),
+                        stream,
+                        Instant.EPOCH.plusNanos(segment.minTimeNanos()),
+                        Instant.EPOCH.plusNanos(segment.maxTimeNanos()),
+                        name);
+    }
+}
