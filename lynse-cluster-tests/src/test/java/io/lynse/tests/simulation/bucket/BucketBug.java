@@ -1,6 +1,10 @@
 package io.lynse.tests.simulation.bucket;
 
+import io.lynse.objectstore.claim.ClaimPolicy;
+import io.lynse.objectstore.claim.ClaimPolicy.Claim;
+import io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.policy.GarbageScan;
 import io.lynse.objectstore.store.ObjectStore;
@@ -32,6 +36,21 @@ public class BucketBug extends PlantedBug {
     /** Returns the objects that a primary deletes after it has published a manifest. */
     public List<ObjectInfo> deletedByPrimary(StoredManifest published, ObjectStore store) {
         return List.of();
+    }
+
+    /** Returns whether a primary stores a manifest whose files it has uploaded. */
+    public boolean publishes(StoredManifest manifest, ObjectStore store) {
+        return true;
+    }
+
+    /** Returns the clusters that a restore of the newest state can choose from. */
+    public List<StoredCluster> currentClusters(BucketReader reader) {
+        return reader.currentClusters();
+    }
+
+    /** Returns what a process may do with its claim. */
+    public ClaimDecision decide(Claim own, List<Claim> stored, boolean copied) {
+        return ClaimPolicy.decide(own, stored, copied, false);
     }
 
     /** Returns the objects that a leader deletes. */

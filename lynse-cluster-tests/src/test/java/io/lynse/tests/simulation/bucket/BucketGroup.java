@@ -26,6 +26,7 @@ final class BucketGroup {
 
     final String cluster;
     final ShardGroupId id;
+    final GroupContents initial;
     private final BucketSimulation simulation;
     private final RandomSource random;
     // The state after each entry. Entries after the committed index can be truncated.
@@ -41,6 +42,7 @@ final class BucketGroup {
         this.simulation = simulation;
         this.cluster = cluster;
         this.id = id;
+        this.initial = initial;
         random = simulation.world.randomSource(cluster + "/" + id);
         log.add(initial);
         for (int i = 0; i < MEMBERS; i++) deletedBlocks.add(new HashSet<>());

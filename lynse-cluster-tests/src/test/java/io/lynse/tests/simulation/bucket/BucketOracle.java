@@ -6,6 +6,8 @@ import io.lynse.objectstore.layout.BucketKey.BlockKey;
 import io.lynse.objectstore.layout.BucketKey.GroupKey;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.LostObjects;
+import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
@@ -35,15 +37,21 @@ final class BucketOracle implements SimBucket.BucketListener {
     private static final String NEVER_BACK = "the restore point never goes back";
     private static final String CONVERGES = "uploads and sweeps catch up";
 
+    private static final String NO_HISTORY_IGNORED =
+            "a restore of the newest state ignores no history";
+    private static final String NO_CLONE = "no clone replaces a restore point";
+    private static final String LOSSES_LISTED = "a restore lists exactly the lost objects";
+
     private final BucketSimulation simulation;
+    private final Set<StoredManifest> cloneManifests = new HashSet<>();
     private final Map<Long, GroupContents> committed = new HashMap<>();
     private final Map<BucketGroup, StoredManifest> restorePoints = new HashMap<>();
     // The former and current restore points, with the time until which each must exist.
     private final Map<String, Long> retainedUntil = new HashMap<>();
     // For each manifest and backup in the store, the keys that it needs.
     private final Map<String, Set<String>> references = new LinkedHashMap<>();
-    // Expired blocks that a rollback has brought back. Their objects can already be gone.
-    private final Set<String> revivedKeys = new HashSet<>();
+    // Blocks that the store has lost, and expired blocks that a rollback has brought back.
+    private final Set<String> excusedKeys = new HashSet<>();
     long manifests;
     long backups;
 
@@ -58,12 +66,20 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     void onRollback(GroupContents from, GroupContents to) {
         List<String> current = from.keys();
-        to.keys().stream().filter(key -> !current.contains(key)).forEach(revivedKeys::add);
+        to.keys().stream().filter(key -> !current.contains(key)).forEach(excusedKeys::add);
+    }
+
+    void onLoss(String key) {
+        excusedKeys.add(key);
+    }
+
+    void onCloneManifest(StoredManifest manifest) {
+        cloneManifests.add(manifest);
     }
 
     @Override
     public void onPut(String key) {
-        BucketKey parsed = BucketLayout.parse(key).orElseThrow();
+        BucketKey parsed = BucketLayout.parse(key).orElse(null);
         if (parsed instanceof ManifestKey manifest) {
             checkRestorePoint(simulation.group(manifest.cluster(), manifest.group()));
         } else if (parsed instanceof BackupKey backup) {
@@ -87,6 +103,7 @@ final class BucketOracle implements SimBucket.BucketListener {
                 simulation.reader.restorePoint(group.cluster, group.id).orElseThrow();
         StoredManifest previous = restorePoints.put(group, current);
         if (current.equals(previous)) return;
+        if (cloneManifests.contains(current)) throw new Violation(NO_CLONE, current.key());
         manifests++;
         if (previous != null) {
             if (current.epoch().compareTo(previous.epoch()) < 0
@@ -106,6 +123,37 @@ final class BucketOracle implements SimBucket.BucketListener {
         restore(current);
         retainedUntil.put(current.key(), Long.MAX_VALUE);
         references.put(current.key(), keys(current));
+        if (group.cluster.equals(BucketSimulation.SUCCESSOR)) checkHistories();
+    }
+
+    /** Checks that every cluster with uploaded writes of its own is among the choices. */
+    private void checkHistories() {
+        List<String> choices =
+                simulation.bug.currentClusters(simulation.reader).stream()
+                        .map(StoredCluster::cluster)
+                        .toList();
+        for (BucketGroup group : simulation.groups) {
+            StoredManifest last = restorePoints.get(group);
+            if (last != null
+                    && last.lsn().value() != group.initial.lsn()
+                    && !choices.contains(group.cluster)) {
+                throw new Violation(
+                        NO_HISTORY_IGNORED, choices + " lack the writes of " + last.key());
+            }
+        }
+    }
+
+    private void checkLosses(StoredManifest manifest) {
+        Set<String> lost = keys(manifest);
+        lost.removeIf(simulation.bucket::contains);
+        List<String> listed =
+                LostObjects.find(simulation.store, manifest).stream()
+                        .map(LostObjects.LostObject::key)
+                        .toList();
+        if (!lost.equals(Set.copyOf(listed))) {
+            throw new Violation(
+                    LOSSES_LISTED, manifest.key() + " lacks " + lost + ", not " + listed);
+        }
     }
 
     @Override
@@ -114,7 +162,7 @@ final class BucketOracle implements SimBucket.BucketListener {
         if (retainedUntil.getOrDefault(key, 0L) > simulation.world.now()) {
             throw new Violation(RESTORABLE, key + " was deleted within the grace period");
         }
-        if (revivedKeys.contains(key)) return;
+        if (excusedKeys.contains(key)) return;
         references.forEach(
                 (owner, keys) -> {
                     if (keys.contains(key)) {
@@ -128,7 +176,7 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     void checkStoredBlocks(BucketGroup group) {
         for (String key : group.committed().keys()) {
-            if (!simulation.bucket.contains(key) && !revivedKeys.contains(key)) {
+            if (!simulation.bucket.contains(key) && !excusedKeys.contains(key)) {
                 throw new Violation(EVENTS_READABLE, group + " needs the missing object " + key);
             }
         }
@@ -165,6 +213,7 @@ final class BucketOracle implements SimBucket.BucketListener {
         } catch (ObjectStoreException failure) {
             throw new Violation(invariant, manifest.key() + ": " + failure.getMessage());
         }
+        checkLosses(manifest);
         if (contents == null || contents.lsn() != manifest.lsn().value()) {
             throw new Violation(invariant, manifest.key() + " has an uncommitted state");
         }
@@ -181,7 +230,7 @@ final class BucketOracle implements SimBucket.BucketListener {
     }
 
     private boolean isExcused(String key) {
-        return revivedKeys.contains(key) && !simulation.bucket.contains(key);
+        return excusedKeys.contains(key) && !simulation.bucket.contains(key);
     }
 
     private List<Long> read(String key) {
@@ -204,7 +253,7 @@ final class BucketOracle implements SimBucket.BucketListener {
         restorePoints.values().forEach(manifest -> needed.add(manifest.key()));
         references.values().forEach(needed::addAll);
         for (ObjectInfo info : simulation.store.list("")) {
-            if (BucketLayout.parse(info.key()).orElseThrow() instanceof GroupKey key
+            if (BucketLayout.parse(info.key()).orElse(null) instanceof GroupKey key
                     && !needed.contains(info.key())
                     && !isUndecided(key)) {
                 throw new Violation(CONVERGES, info.key() + " was not deleted");

@@ -6,7 +6,6 @@ import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.World;
@@ -77,16 +76,7 @@ final class BucketPrimary {
             return;
         }
         Map<String, byte[]> contents = applied.files();
-        var files = new ArrayList<SnapshotFile>();
-        contents.forEach(
-                (path, bytes) ->
-                        files.add(
-                                new SnapshotFile(
-                                        path,
-                                        bytes.length,
-                                        bytes.length,
-                                        GroupContents.crc32(bytes))));
-        plan = plan.next(files);
+        plan = plan.next(applied.snapshotFiles());
         uploadNextFile(applied, contents);
     }
 
@@ -114,6 +104,10 @@ final class BucketPrimary {
                         simulation.bucket.now(),
                         snapshot.lastSequence(),
                         snapshot.manifestBlocks());
+        if (!simulation.bug.publishes(own, simulation.store)) {
+            later(this::uploadCheckpoint);
+            return;
+        }
         StoredManifest manifest = simulation.bug.published(own, simulation.reader);
         put(
                 manifest.key(),

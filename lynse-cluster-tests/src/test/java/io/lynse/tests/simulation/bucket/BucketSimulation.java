@@ -25,8 +25,9 @@ import java.util.function.Function;
 
 /**
  * One run: a cluster of two groups or a standalone node, and often a successor that is restored
- * from it while it keeps running. Faults are followed by an idle period, in which uploads and
- * sweeps must catch up.
+ * from it or from one of its backups while it keeps running. An operator starts clones, and the
+ * store loses blocks. Faults are followed by an idle period, in which uploads and sweeps must catch
+ * up.
  */
 public final class BucketSimulation {
     static final long GRACE = 5 * World.SECOND;
@@ -35,8 +36,8 @@ public final class BucketSimulation {
     static final long DELAY_MAX = 2 * GRACE;
 
     private static final long FAULTS_END = 30 * World.SECOND;
-    private static final String ORIGINAL = "original";
-    private static final String SUCCESSOR = "successor";
+    static final String ORIGINAL = "original";
+    static final String SUCCESSOR = "successor";
 
     final World world;
     final BucketBug bug;
@@ -48,7 +49,12 @@ public final class BucketSimulation {
     private final List<String> clusters = new ArrayList<>();
     private final List<ShardGroupId> groupIds;
     private final RandomSource random;
+    final BucketClone clone;
+    private final RandomSource mistakes;
     private long lastId;
+    private long quietFrom = Long.MAX_VALUE;
+    long drills;
+    long lostBlocks;
     long deposedUploads;
     long rollbacks;
 
@@ -64,6 +70,9 @@ public final class BucketSimulation {
                         ? List.of(BucketLayout.STANDALONE_GROUP)
                         : List.of(new ShardGroupId("g0"), new ShardGroupId("g/1"));
         oracle = new BucketOracle(this);
+        mistakes = world.randomSource("mistakes");
+        startCluster(ORIGINAL, _ -> GroupContents.EMPTY);
+        clone = new BucketClone(this, groups.getFirst());
     }
 
     /**
@@ -81,13 +90,26 @@ public final class BucketSimulation {
     private void runWithFaults() {
         bucket.listen(oracle);
         bucket.failureRate = random.fraction() * 0.2;
-        startCluster(ORIGINAL, _ -> GroupContents.EMPTY);
-        repeat(500 * World.MILLI, () -> groups.forEach(BucketGroup::write));
+        repeat(
+                500 * World.MILLI,
+                () ->
+                        groups.stream()
+                                .filter(group -> !isQuiet(group.cluster))
+                                .forEach(BucketGroup::write));
         repeat(random.between(2, 12) * World.SECOND, this::injectFault);
         repeat(8 * World.SECOND, this::storeImage);
         repeat(8 * World.SECOND, this::createBackup);
         repeat(16 * World.SECOND, this::deleteBackup);
-        if (random.chance(0.5)) world.schedule(random.between(GRACE, 4 * GRACE), this::restore);
+        clone.renew();
+        repeat(20 * World.SECOND, clone::copy);
+        if (mistakes.chance(0.5)) repeat(20 * World.SECOND, this::loseBlock);
+        if (random.chance(0.7)) {
+            long start = random.between(GRACE, 4 * GRACE);
+            boolean drill = mistakes.chance(0.6);
+            // The store cannot distinguish an idle source from a lost one.
+            if (mistakes.chance(0.3)) quietFrom = start - GRACE / 2;
+            world.schedule(start, drill ? this::restoreBackup : this::restore);
+        }
         while (world.now() < FAULTS_END) {
             world.runUntil(world.now() + random.between(0, 3 * World.SECOND));
             sweep(pick(clusters));
@@ -107,7 +129,11 @@ public final class BucketSimulation {
         oracle.checkIdle();
     }
 
-    private boolean hasFaults() {
+    private boolean isQuiet(String cluster) {
+        return cluster.equals(ORIGINAL) && world.now() >= quietFrom;
+    }
+
+    boolean hasFaults() {
         return world.now() < FAULTS_END;
     }
 
@@ -132,6 +158,7 @@ public final class BucketSimulation {
 
     private void injectFault() {
         BucketGroup group = pick(groups);
+        if (isQuiet(group.cluster)) return;
         int kind = random.below(10);
         world.counts.faults++;
         if (kind >= 8) rollbacks++;
@@ -140,6 +167,15 @@ public final class BucketSimulation {
             case 9 -> group.restore();
             default -> group.failOver(kind < 3);
         }
+    }
+
+    private void loseBlock() {
+        List<String> keys = pick(groups).committed().keys();
+        if (keys.isEmpty()) return;
+        String key = pick(keys);
+        lostBlocks++;
+        oracle.onLoss(key);
+        bucket.remove(key);
     }
 
     private void storeImage() {
@@ -186,25 +222,35 @@ public final class BucketSimulation {
         if (!names.isEmpty()) bucket.delete(BucketLayout.backup(cluster, pick(names)), _ -> {});
     }
 
-    /** Restores a successor, which takes longer than the grace period in some runs. */
     private void restore() {
-        StoredBackup source = latestState(ORIGINAL).orElse(null);
-        if (source == null || !hasFaults()) return;
+        latestState(ORIGINAL).ifPresent(this::restore);
+    }
+
+    /** Starts a drill. */
+    private void restoreBackup() {
+        List<String> names = reader.backupNames(ORIGINAL);
+        if (names.isEmpty()) {
+            if (hasFaults()) world.schedule(World.SECOND, this::restoreBackup);
+            return;
+        }
+        drills++;
+        restore(reader.backup(ORIGINAL, pick(names)).orElseThrow());
+    }
+
+    /** Restores a successor, which takes longer than the grace period in some runs. */
+    private void restore(StoredBackup source) {
         var plan = new StoredRestorePlan(SUCCESSOR, bucket.now(), source);
-        Function<ShardGroupId, GroupContents> contents =
-                id -> source.manifest(id).map(oracle::restore).orElse(GroupContents.EMPTY);
         // This PUT does not fail, because an abandoned plan would retain its objects forever.
-        double failureRate = bucket.failureRate;
-        bucket.failureRate = 0;
-        bucket.put(
-                plan.key(),
-                plan.encode(),
-                0,
-                _ ->
-                        world.schedule(
-                                random.between(0, DELAY_MAX),
-                                () -> startCluster(SUCCESSOR, contents)));
-        bucket.failureRate = failureRate;
+        bucket.putNow(plan.key(), plan.encode());
+        world.schedule(
+                random.between(0, DELAY_MAX),
+                () ->
+                        startCluster(
+                                SUCCESSOR,
+                                id ->
+                                        source.manifest(id)
+                                                .map(oracle::restore)
+                                                .orElse(GroupContents.EMPTY)));
     }
 
     /**

@@ -57,6 +57,9 @@ class BucketSimulationPropertyTest {
         totals.merge("restore points", run.oracle.manifests, Long::sum);
         totals.merge("manifests of deposed primaries", run.deposedUploads, Long::sum);
         totals.merge("backups", run.oracle.backups, Long::sum);
+        totals.merge("drills", run.drills, Long::sum);
+        totals.merge("clones", run.clone.starts, Long::sum);
+        totals.merge("lost blocks", run.lostBlocks, Long::sum);
         totals.merge("late writes", run.bucket.lateWrites, Long::sum);
         totals.merge("deleted objects", run.bucket.deletions, Long::sum);
     }

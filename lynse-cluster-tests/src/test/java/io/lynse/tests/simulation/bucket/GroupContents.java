@@ -2,6 +2,7 @@ package io.lynse.tests.simulation.bucket;
 
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -80,6 +81,16 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
         for (SimBlock block : blocks) {
             if (block.isLocal()) files.put(STREAMS + block.identity(), encode(block.events()));
         }
+        return files;
+    }
+
+    List<SnapshotFile> snapshotFiles() {
+        var files = new ArrayList<SnapshotFile>();
+        files().forEach(
+                        (path, bytes) ->
+                                files.add(
+                                        new SnapshotFile(
+                                                path, bytes.length, bytes.length, crc32(bytes))));
         return files;
     }
 

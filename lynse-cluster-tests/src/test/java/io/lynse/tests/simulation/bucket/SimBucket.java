@@ -69,19 +69,25 @@ final class SimBucket {
      * @param response receives whether the store has confirmed the PUT
      */
     void put(String key, byte[] content, long delayMax, Consumer<Boolean> response) {
-        request(
-                () -> {
-                    world.trace(key.hashCode(), () -> "PUT " + key);
-                    var info = new ObjectInfo(key, content.length, now());
-                    var stored = new SimObject(info, ByteString.copyFrom(content));
-                    SimObject old = objects.put(key, stored);
-                    if (old != null && !old.content().equals(stored.content())) {
-                        throw new Violation("no object is overwritten", key);
-                    }
-                    Objects.requireNonNull(listener).onPut(key);
-                },
-                delayMax,
-                response);
+        request(() -> putNow(key, content), delayMax, response);
+    }
+
+    /** Stores an object without a delay or a failure. */
+    void putNow(String key, byte[] content) {
+        world.trace(key.hashCode(), () -> "PUT " + key);
+        var info = new ObjectInfo(key, content.length, now());
+        var stored = new SimObject(info, ByteString.copyFrom(content));
+        SimObject old = objects.put(key, stored);
+        if (old != null && !old.content().equals(stored.content())) {
+            throw new Violation("no object is overwritten", key);
+        }
+        Objects.requireNonNull(listener).onPut(key);
+    }
+
+    /** Removes an object as an operator or a faulty store does. The listener is not called. */
+    void remove(String key) {
+        world.trace(-key.hashCode(), () -> "REMOVE " + key);
+        objects.remove(key);
     }
 
     void delete(String key, Consumer<Boolean> response) {

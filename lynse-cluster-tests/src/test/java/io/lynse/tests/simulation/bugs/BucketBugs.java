@@ -1,8 +1,13 @@
 package io.lynse.tests.simulation.bugs;
 
+import io.lynse.objectstore.claim.ClaimPolicy.Claim;
+import io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision;
 import io.lynse.objectstore.layout.BucketKey.FileKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.LostObjects;
+import io.lynse.objectstore.layout.StoredCluster;
+import io.lynse.objectstore.layout.StoredCluster.ClusterOrigin;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.policy.SweepPolicy;
 import io.lynse.objectstore.store.ObjectStore;
@@ -11,11 +16,13 @@ import io.lynse.tests.simulation.bucket.BucketBug;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 
-/** Bugs in uploads and garbage collection. They need the simulation of the object store. */
+/**
+ * Bugs in uploads, restores and garbage collection. They need the simulation of the object store.
+ */
 final class BucketBugs {
 
     private BucketBugs() {}
@@ -90,9 +97,46 @@ final class BucketBugs {
             for (var group : SweepPolicy.roots(cluster, listing, cutoff).values()) {
                 group.keys().forEach(key -> roots.put(key, reader.manifest(key)));
             }
-            var pinned = new ArrayList<StoredManifest>();
-            reader.backupManifests(cluster).forEach(pinned::add);
-            return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned.stream());
+            return SweepPolicy.garbage(
+                    cluster, listing, cutoff, roots, reader.backupManifests(cluster));
+        }
+    }
+
+    /** A restored cluster replaces a source that has not uploaded since the restore began. */
+    static final class DrillSupersedesSource extends BucketBug {
+        @Override
+        public List<StoredCluster> currentClusters(BucketReader reader) {
+            List<StoredCluster> all = reader.clusters();
+            List<ClusterOrigin> restores =
+                    all.stream().map(StoredCluster::origin).filter(Objects::nonNull).toList();
+            return all.stream()
+                    .filter(
+                            each ->
+                                    restores.stream()
+                                            .noneMatch(
+                                                    origin ->
+                                                            origin.source().equals(each.cluster())
+                                                                    && origin.restored()
+                                                                            .isAfter(
+                                                                                    each
+                                                                                            .lastUpload())))
+                    .toList();
+        }
+    }
+
+    /** A file copy of a data directory uses the store until the original renews its claim. */
+    static final class CloneKeepsClaim extends BucketBug {
+        @Override
+        public ClaimDecision decide(Claim own, List<Claim> stored, boolean copied) {
+            return super.decide(own, stored, false);
+        }
+    }
+
+    /** A primary publishes nothing while the store lacks one of its blocks. */
+    static final class LostObjectStopsUploads extends BucketBug {
+        @Override
+        public boolean publishes(StoredManifest manifest, ObjectStore store) {
+            return LostObjects.find(store, manifest).isEmpty();
         }
     }
 }

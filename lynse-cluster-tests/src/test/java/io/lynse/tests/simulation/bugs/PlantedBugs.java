@@ -113,6 +113,9 @@ final class PlantedBugs {
         ALL.put("deposedPrimarySweeps", BucketBugs.DeposedPrimarySweeps::new);
         ALL.put("sweepWithoutGrace", BucketBugs.SweepWithoutGrace::new);
         ALL.put("sweepIgnoresSuccessor", BucketBugs.SweepIgnoresSuccessor::new);
+        ALL.put("drillSupersedesSource", BucketBugs.DrillSupersedesSource::new);
+        ALL.put("cloneKeepsClaim", BucketBugs.CloneKeepsClaim::new);
+        ALL.put("lostObjectStopsUploads", BucketBugs.LostObjectStopsUploads::new);
     }
 
     /** Runs one seed with the named bug, in the simulation that covers the bug. */

@@ -135,7 +135,7 @@ class PlantedBugsTest {
                     arguments("seedsOverCache", 2, "a node with data can restart"),
                     arguments("leaveWithEvents", 2, "no acknowledged write is lost"),
                     arguments("placeWithoutSpace", 1, "a member is placed only where it fits"),
-                    arguments("unfencedPublish", 1, "the restore point never goes back"),
+                    arguments("unfencedPublish", 4, "the restore point never goes back"),
                     arguments("uploadBeforeInherited", 1, "the restore point never goes back"),
                     arguments(
                             "deleteBeforeCommit",
@@ -143,16 +143,20 @@ class PlantedBugsTest {
                             "every event is in exactly one readable block"),
                     arguments(
                             "deposedPrimarySweeps",
-                            1,
+                            2,
                             "a retained manifest restores to a committed state"),
                     arguments(
                             "sweepWithoutGrace",
                             1,
                             "a retained manifest restores to a committed state"),
                     arguments(
-                            "sweepIgnoresSuccessor",
-                            2,
-                            "a retained manifest restores to a committed state"));
+                            "sweepIgnoresSuccessor", 21, "a backup restores to a committed state"),
+                    arguments(
+                            "drillSupersedesSource",
+                            7,
+                            "a restore of the newest state ignores no history"),
+                    arguments("cloneKeepsClaim", 4, "no clone replaces a restore point"),
+                    arguments("lostObjectStopsUploads", 6, "uploads and sweeps catch up"));
 
     @Test
     void everyPlantedBugHasASeed() {
