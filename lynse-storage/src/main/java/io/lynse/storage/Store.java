@@ -34,6 +34,7 @@ import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetainedRange;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.StorageResources;
+import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.snapshot.SnapshotSource;
 
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public final class Store implements AutoCloseable {
     final Scrubber scrubber;
     private final DatasetFormat format;
     private final DiskGuard disk;
+    private final TaskGroup diskChecks;
     private final WritePipeline pipeline;
     private final ChecksumWorker checksumWorker;
     private final CommitTracker commitTracker;
@@ -101,6 +103,7 @@ public final class Store implements AutoCloseable {
                                 settings.retention()),
                         resources.newCheckpointTasks());
         snapshots = new SnapshotSource(directory, checkpoints, files, wal);
+        diskChecks = resources.newDiskCheckTasks();
         disk =
                 new DiskGuard(
                         settings.space(),
@@ -108,7 +111,7 @@ public final class Store implements AutoCloseable {
                         resources.diskBudget(),
                         checkpoints::freeDiskSpace,
                         this::onSpaceAvailable,
-                        resources.newDiskCheckTasks());
+                        diskChecks::schedule);
         checkpoints.pauseWhile(disk::isExhausted);
         checkpoints.ignoreFollowersWhile(() -> disk.level() != DiskLevel.OK);
         var budget = new QueueBudget(settings.queueBytesMax());
@@ -267,6 +270,7 @@ public final class Store implements AutoCloseable {
         scrubber.close();
         checksumWorker.close();
         disk.close();
+        diskChecks.close();
         checkpoints.close();
         wal.stopWaitingForDiskSpace();
         pipeline.close();

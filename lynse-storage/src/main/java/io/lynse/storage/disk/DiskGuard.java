@@ -1,13 +1,13 @@
 package io.lynse.storage.disk;
 
 import io.lynse.error.LynseError;
-import io.lynse.storage.resource.TaskGroup;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /**
  * Checks the free disk space once a second and rejects writes that would fill the disk. Writes
@@ -29,7 +29,7 @@ public final class DiskGuard implements AutoCloseable {
     private final DiskBudget budget;
     private final Runnable onShortage;
     private final Runnable onSpaceAvailable;
-    private final TaskGroup tasks;
+    private final BiConsumer<Runnable, Duration> scheduler;
 
     private volatile DiskLevel level = DiskLevel.OK;
     private volatile long free = Long.MAX_VALUE;
@@ -41,6 +41,7 @@ public final class DiskGuard implements AutoCloseable {
      *     exhausted disk.
      * @param onSpaceAvailable resumes work that a full disk stopped. It runs when the disk is no
      *     longer full, and every 10 seconds while it is not full.
+     * @param scheduler runs a task after a delay
      */
     public DiskGuard(
             DiskSpace disk,
@@ -48,8 +49,8 @@ public final class DiskGuard implements AutoCloseable {
             DiskBudget budget,
             Runnable onShortage,
             Runnable onSpaceAvailable,
-            TaskGroup tasks) {
-        this.tasks = tasks;
+            BiConsumer<Runnable, Duration> scheduler) {
+        this.scheduler = scheduler;
         this.disk = disk;
         this.watermarks = watermarks;
         this.budget = budget;
@@ -60,7 +61,7 @@ public final class DiskGuard implements AutoCloseable {
     /** Checks the disk now, and then periodically until the guard is closed. */
     public void start() {
         checkFreeSpace();
-        tasks.schedule(this::start, INTERVAL);
+        if (!closed) scheduler.accept(this::start, INTERVAL);
     }
 
     public DiskLevel level() {
@@ -140,6 +141,5 @@ public final class DiskGuard implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        tasks.close();
     }
 }
