@@ -12,6 +12,7 @@ import io.lynse.coordinator.placement.HostRemovalPolicy;
 import io.lynse.coordinator.placement.MetadataVoters;
 import io.lynse.coordinator.placement.PlacedMember;
 import io.lynse.coordinator.placement.PlacementView;
+import io.lynse.coordinator.placement.SpaceShortage;
 import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.RebuildProgress;
@@ -83,6 +84,7 @@ final class HostStatusJson {
         if (host.draining()) {
             node.put("drained", HostRemovalPolicy.isDrained(view, voters, host));
             HostRemovalPolicy.voteObstacle(view, voters, host)
+                    .or(() -> SpaceShortage.drainObstacle(view, host))
                     .ifPresent(obstacle -> node.put("drain_blocked", obstacle));
         }
         return node;

@@ -41,6 +41,18 @@ class PlacementBySizeTest {
     }
 
     @Test
+    void aDrainWithoutSpaceKeepsTheMembersAndNamesTheObstacle() {
+        var cluster = fourHosts(950).drain("d").converge();
+
+        assertThat(cluster.view().membersOn(cluster.host("d"))).hasSize(9);
+        assertThat(SpaceShortage.drainObstacle(cluster.view(), cluster.host("d"))).isPresent();
+        assertThat(
+                        SpaceShortage.drainObstacle(
+                                cluster.disks(1500, HOSTS).view(), cluster.host("d")))
+                .isEmpty();
+    }
+
+    @Test
     void aNewHostEndsTheShortage() {
         var cluster = fourHosts(950).set("d", OUT).failOver().converge();
 
