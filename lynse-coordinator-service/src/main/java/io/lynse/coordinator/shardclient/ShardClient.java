@@ -70,6 +70,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Client for one shard node or hosted member. It uses gRPC, or HTTP while a shard node's gRPC port
@@ -330,11 +331,13 @@ public final class ShardClient {
     }
 
     /**
-     * Runs one step of a log query. The member's query memory bounds the size of the response.
+     * Runs one step of a log query.
      *
+     * @param reserve receives the size of the response before it is downloaded
      * @return the response, or empty if the node's version does not support log streams
      */
-    public Optional<byte[]> queryEvents(ReadFence fence, byte[] query, Deadline deadline) {
+    public Optional<byte[]> queryEvents(
+            ReadFence fence, byte[] query, LongConsumer reserve, Deadline deadline) {
         var request =
                 QueryEventsRequest.newBuilder()
                         .setFence(fence.toMessage())
@@ -344,17 +347,11 @@ public final class ShardClient {
                 CallErrors.Kind.READ,
                 () -> {
                     try {
-                        ByteBuffer reply =
-                                ChunkedDownload.readAll(
+                        return Optional.of(
+                                ChunkedDownload.readField(
                                         calls.stub(deadline).queryEvents(request),
-                                        RequestMemory.unbounded());
-                        ByteBuffer response =
-                                BulkMessage.split(reply, QueryEventsReply.RESPONSE_FIELD_NUMBER)
-                                        .parts()
-                                        .getFirst();
-                        var bytes = new byte[response.remaining()];
-                        response.get(bytes);
-                        return Optional.of(bytes);
+                                        QueryEventsReply.RESPONSE_FIELD_NUMBER,
+                                        reserve));
                     } catch (StatusException failed) {
                         if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) throw failed;
                         return Optional.empty();

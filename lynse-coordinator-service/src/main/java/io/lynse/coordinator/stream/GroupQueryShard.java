@@ -11,6 +11,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.query.api.QueryShard;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /** Runs the requests of the query engine on one shard group, with retries on its other members. */
 record GroupQueryShard(ShardGroupId group, GroupCalls groups, BooleanSupplier hasStreams)
@@ -20,29 +21,36 @@ record GroupQueryShard(ShardGroupId group, GroupCalls groups, BooleanSupplier ha
         return group.value();
     }
 
+    @Override
+    public byte[] execute(byte[] request, Deadline deadline) {
+        return execute(request, _ -> {}, deadline);
+    }
+
     /**
      * Log responses have no marker for an unconfirmed read. Such a read is therefore repeated as a
      * strong read, which needs the group's in-sync members but no metadata quorum.
      */
     @Override
-    public byte[] execute(byte[] request, Deadline deadline) {
+    public byte[] execute(byte[] request, LongConsumer reserve, Deadline deadline) {
         ReadContext context = ReadContext.defaults();
-        byte[] response = read(request, context, deadline);
+        byte[] response = read(request, context, reserve, deadline);
         if (context.unconfirmed().isEmpty()) return response;
         return read(
                 request,
                 new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY),
+                reserve,
                 deadline);
     }
 
-    private byte[] read(byte[] request, ReadContext context, Deadline deadline) {
+    private byte[] read(
+            byte[] request, ReadContext context, LongConsumer reserve, Deadline deadline) {
         return groups.read(
                 group,
                 AttemptTimeouts.until(deadline),
                 context,
                 deadline,
                 (node, fence, attempt) ->
-                        node.queryEvents(fence, request, attempt)
+                        node.queryEvents(fence, request, reserve, attempt)
                                 .orElseGet(() -> responseOfOldVersion(node)));
     }
 

@@ -7,12 +7,14 @@ import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.FieldColumn;
+import io.lynse.query.source.SegmentSummary;
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,6 +75,48 @@ public final class ChunkAggregator {
                         Values.instant(chunk.minTimeNanos())));
         Objects.requireNonNull(table.groupOf(row)).rows += chunk.size();
         return true;
+    }
+
+    /**
+     * Returns whether the query only counts events, and needs at most their times for its range.
+     */
+    public boolean onlyCounts() {
+        return needsOnlyChunkSize && !aggregation.isTimechart();
+    }
+
+    /** Returns whether the query needs only the count and the time range of each source. */
+    public boolean acceptsSummaries() {
+        return selection.keepsAll()
+                && !transformsRows
+                && !aggregation.isTimechart()
+                && !needsOnlyChunkSize
+                && aggregation.keys().stream()
+                        .allMatch(
+                                key ->
+                                        key.equals(LogEvent.INDEX)
+                                                || LogEvent.SOURCE.equals(Row.columnName(key)))
+                && aggregation.inputs().stream()
+                        .allMatch(
+                                input ->
+                                        input.kind() == AccumulatorKind.EXTREMES
+                                                && LogEvent.TIME.equals(input.field()));
+    }
+
+    /** Adds all events of a segment. Requires {@link #acceptsSummaries}. */
+    public void add(String stream, SegmentSummary summary) {
+        budget.checkDeadline();
+        var keys = new HashMap<String, @Nullable Object>();
+        keys.put(LogEvent.INDEX, stream);
+        for (SegmentSummary.SourceEvents events : summary.sources()) {
+            keys.put(LogEvent.SOURCE, events.source());
+            GroupTable.GroupState group = table.groupOf(row.reset(keys));
+            if (group == null) continue;
+            group.rows += events.count();
+            for (Accumulator extremes : group.accumulators) {
+                extremes.add(Values.instant(events.minTimeNanos()), RowTime.UNUSED);
+                extremes.add(Values.instant(events.maxTimeNanos()), RowTime.UNUSED);
+            }
+        }
     }
 
     /** Adds the given rows of a chunk, which have passed the selection's chunk filters. */

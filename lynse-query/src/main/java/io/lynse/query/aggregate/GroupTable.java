@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,17 +106,24 @@ public final class GroupTable {
         return group;
     }
 
-    /** Writes the partial states, empties the table, and releases its memory. */
-    public void drainTo(ValueOutput out) {
+    /**
+     * Appends the partial states to a message, and returns the message. The table is then empty.
+     * Its memory covers the message until then, because each group is dropped when it is written.
+     */
+    public byte[] drainTo(ValueOutput out) {
         out.writeLong(groups.size());
         long written = 0;
-        for (GroupState group : groups.values()) {
+        for (Iterator<GroupState> each = groups.values().iterator();
+                each.hasNext();
+                each.remove()) {
+            GroupState group = each.next();
             budget.checkDeadline(written++);
             out.writeValues(group.keyValues).writeLong(group.rows);
             for (Accumulator accumulator : group.accumulators) accumulator.write(out);
         }
-        groups.clear();
+        byte[] message = out.take();
         memory.releaseAll();
+        return message;
     }
 
     /** Merges the partial states that {@link #drainTo} wrote. */

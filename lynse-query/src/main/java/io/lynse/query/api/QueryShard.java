@@ -2,6 +2,8 @@ package io.lynse.query.api;
 
 import io.lynse.model.Deadline;
 
+import java.util.function.LongConsumer;
+
 /**
  * One shard group, as the query engine calls it. The engine encodes the requests and the responses,
  * so transports only carry bytes.
@@ -18,4 +20,16 @@ public interface QueryShard {
      * @return the response, or an empty array if the shard is known to have no streams
      */
     byte[] execute(byte[] request, Deadline deadline);
+
+    /**
+     * Runs a request whose response can be large.
+     *
+     * @param reserve receives the size of the response, if possible before the response is
+     *     allocated. It may block, or throw to end the call. A retry calls it again.
+     */
+    default byte[] execute(byte[] request, LongConsumer reserve, Deadline deadline) {
+        byte[] response = execute(request, deadline);
+        reserve.accept(response.length);
+        return response;
+    }
 }

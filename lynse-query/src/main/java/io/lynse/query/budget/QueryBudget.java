@@ -1,6 +1,5 @@
 package io.lynse.query.budget;
 
-import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
@@ -64,14 +63,23 @@ public final class QueryBudget implements AutoCloseable {
         try {
             share.grow(bytes);
         } catch (LynseException refused) {
-            if (refused.error() instanceof LynseError.PayloadTooLarge
-                    || share.bytes() + bytes > memory.bytesMax())
-                throw exceeded(memory.bytesMax() + " bytes of memory on one node");
-            throw new QueryException(
-                    QueryException.Code.TOO_MANY_REQUESTS,
-                    "Other queries are using the node's query memory.",
-                    "Retry later.");
+            throw refusal(memory, share.bytes() + bytes);
         }
+    }
+
+    /** Returns the error for a query that needs this much of a budget in total, and was refused. */
+    public static QueryException refusal(MemoryBudget memory, long bytes) {
+        if (bytes < 0 || bytes > memory.bytesMax())
+            return exceeded(memory.bytesMax() + " bytes of memory on one node");
+        return new QueryException(
+                QueryException.Code.TOO_MANY_REQUESTS,
+                "Other queries are using the node's query memory.",
+                "Retry later.");
+    }
+
+    /** Returns the size of the budget that all queries share. */
+    public long bytesMax() {
+        return memory.bytesMax();
     }
 
     public void release(long bytes) {
@@ -103,6 +111,11 @@ public final class QueryBudget implements AutoCloseable {
                 QueryException.Code.QUERY_TIMEOUT,
                 "The query did not finish within its time limit.",
                 "Narrow the time range or the search.");
+    }
+
+    public static QueryException cancelled() {
+        return new QueryException(
+                QueryException.Code.QUERY_TIMEOUT, "The query was cancelled.", null);
     }
 
     /** Releases all memory of the query. */

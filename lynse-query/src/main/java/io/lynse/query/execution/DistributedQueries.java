@@ -5,6 +5,7 @@ import io.lynse.model.Deadline;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.GroupTable;
 import io.lynse.query.api.LogQueries;
+import io.lynse.query.api.LogQueries.ShardStreams;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.QueryShard;
@@ -30,7 +31,8 @@ public final class DistributedQueries implements LogQueries {
 
     /**
      * @param shards returns the current shard groups, whose names must be unique and stable
-     * @param memoryBytesMax the memory for the groups and rows of all running queries
+     * @param memoryBytesMax the memory for the shard responses, groups and rows of all running
+     *     queries
      */
     public DistributedQueries(Supplier<List<QueryShard>> shards, long memoryBytesMax) {
         this.shards = shards;
@@ -55,8 +57,8 @@ public final class DistributedQueries implements LogQueries {
                             hints.observe(row);
                             sink.accept(row);
                         };
-        var calls = new ShardCalls(shards.get(), query.allowPartial(), deadline);
         try (var budget = new QueryBudget(memory, deadline)) {
+            var calls = new ShardCalls(shards.get(), query.allowPartial(), budget);
             budget.checkDeadline();
             var window = new ResultWindow(plan, offset, limit, observed, budget);
             var pipeline =
@@ -169,7 +171,7 @@ public final class DistributedQueries implements LogQueries {
     public List<FieldSummary> fields(Deadline deadline) {
         try (var budget = new QueryBudget(memory, deadline)) {
             var counts = new FieldCounts(budget);
-            new ShardCalls(shards.get(), false, deadline)
+            new ShardCalls(shards.get(), false, budget)
                     .callAll(new ShardRequest.Fields(), (_, response) -> counts.merge(response));
             return counts.toList();
         }

@@ -102,7 +102,7 @@ final class LiveTail implements TailSession {
     public void catchUp(RowSink sink, Deadline deadline) {
         this.sink = sink;
         try (var budget = new QueryBudget(memory, deadline)) {
-            var calls = new ShardCalls(shards.get(), false, deadline);
+            var calls = new ShardCalls(shards.get(), false, budget);
             var scan =
                     new MergedScan(
                             calls, scope, true, RowOrder.NEWEST_FIRST, budget, memory.bytesMax());

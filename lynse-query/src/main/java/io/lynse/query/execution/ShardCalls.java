@@ -2,6 +2,7 @@ package io.lynse.query.execution;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
@@ -26,6 +27,7 @@ import java.util.function.BiConsumer;
 final class ShardCalls {
     private final List<QueryShard> shards;
     private final boolean allowPartial;
+    private final QueryBudget budget;
     private final Deadline deadline;
     private final Set<String> failed = new TreeSet<>();
 
@@ -33,10 +35,16 @@ final class ShardCalls {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Reply(QueryShard shard, byte[] response, @Nullable Throwable failure) {}
 
+    /** Creates calls for small responses, which must succeed while queries use all memory. */
     ShardCalls(List<QueryShard> shards, boolean allowPartial, Deadline deadline) {
+        this(shards, allowPartial, new QueryBudget(MemoryBudget.unlimited(), deadline));
+    }
+
+    ShardCalls(List<QueryShard> shards, boolean allowPartial, QueryBudget budget) {
         this.shards = shards;
         this.allowPartial = allowPartial;
-        this.deadline = deadline;
+        this.budget = budget;
+        deadline = budget.deadline();
     }
 
     List<QueryShard> shards() {
@@ -54,23 +62,32 @@ final class ShardCalls {
     void callAll(ShardRequest request, BiConsumer<QueryShard, ValueInput> consumer) {
         byte[] encoded = request.encode();
         BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(shards.size() + 1);
-        for (QueryShard shard : shards) {
-            if (shards.size() == 1) replies.add(send(shard, encoded));
-            else
-                Thread.ofVirtual()
-                        .name("lynse-query-call")
-                        .start(() -> replies.add(send(shard, encoded)));
+        try (var memory = new ReplyMemory(budget, shards.size())) {
+            for (QueryShard shard : shards) {
+                Runnable call = () -> replies.add(send(shard, encoded, memory));
+                if (shards.size() == 1) call.run();
+                else Thread.ofVirtual().name("lynse-query-call").start(call);
+            }
+            for (int left = shards.size(); left > 0; left--)
+                memory.release(consumeNext(replies, consumer));
         }
-        for (int left = shards.size(); left > 0; left--) {
-            Reply reply = take(replies);
-            ValueInput content = open(reply);
-            if (content != null) consumer.accept(reply.shard, content);
-        }
+    }
+
+    /** Returns the name of the shard. The response is unreachable afterwards. */
+    private String consumeNext(
+            BlockingQueue<Reply> replies, BiConsumer<QueryShard, ValueInput> consumer) {
+        Reply reply = take(replies);
+        ValueInput content = open(reply);
+        if (content != null) consumer.accept(reply.shard, content);
+        return reply.shard.name();
     }
 
     /** Asks a shard that has returned rows for more. Returns null if the shard is skipped. */
     @Nullable ValueInput callAgain(QueryShard shard, ShardRequest request) {
-        Reply reply = send(shard, request.encode());
+        Reply reply;
+        try (var memory = new ReplyMemory(budget, 1)) {
+            reply = send(shard, request.encode(), memory);
+        }
         if (reply.failure != null || reply.response.length > 0) return open(reply);
         var gone =
                 new LynseError.Unavailable(
@@ -78,9 +95,12 @@ final class ShardCalls {
         return open(new Reply(shard, reply.response, new LynseException(gone)));
     }
 
-    private Reply send(QueryShard shard, byte[] request) {
+    private Reply send(QueryShard shard, byte[] request, ReplyMemory memory) {
         try {
-            return new Reply(shard, shard.execute(request, deadline), null);
+            return new Reply(
+                    shard,
+                    shard.execute(request, bytes -> memory.reserve(shard.name(), bytes), deadline),
+                    null);
         } catch (RuntimeException | Error failure) {
             return new Reply(shard, new byte[0], failure);
         }
@@ -93,8 +113,7 @@ final class ShardCalls {
             return reply;
         } catch (InterruptedException cancelled) {
             Thread.currentThread().interrupt();
-            throw new QueryException(
-                    QueryException.Code.QUERY_TIMEOUT, "The query was cancelled.", null);
+            throw QueryBudget.cancelled();
         }
     }
 

@@ -3,6 +3,7 @@ package io.lynse.query.execution;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.ChunkAggregator;
@@ -42,6 +43,9 @@ public final class ShardQueryExecutor implements AutoCloseable {
 
     /** How long a later page waits for this replica to apply the events of the first page. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Errors and stream sizes must be returned even while queries use all memory. */
+    private static final int SMALL_RESPONSE_BYTES_MAX = 256 << 10;
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -102,6 +106,27 @@ public final class ShardQueryExecutor implements AutoCloseable {
         }
     }
 
+    /** Returns a part of the query memory, for one response that is sent over the network. */
+    public RequestMemory newResponseMemory() {
+        return new RequestMemory(memory, memory);
+    }
+
+    /**
+     * Answers a request, and charges a large response to {@code responseMemory}. A cached response
+     * counts too, because the cache may evict it while it is sent.
+     */
+    public byte[] execute(
+            byte[] request, EventSource source, RequestMemory responseMemory, Deadline deadline) {
+        byte[] response = execute(request, source, deadline);
+        try {
+            if (response.length > SMALL_RESPONSE_BYTES_MAX)
+                responseMemory.countHeap(response.length);
+            return response;
+        } catch (LynseException refused) {
+            return ShardResponse.failure(QueryBudget.refusal(memory, response.length));
+        }
+    }
+
     private static void awaitEvents(ShardRequest request, EventSource source, Deadline deadline) {
         if (request instanceof ShardRequest.Live live) {
             Duration wait =
@@ -157,8 +182,22 @@ public final class ShardQueryExecutor implements AutoCloseable {
         EventRange range = EventRange.of(scope, Long.MAX_VALUE);
         var tables = new ArrayList<GroupTable>();
         var scanned = new AtomicLong();
+        List<StreamChunk> chunks = range.chunks(snapshot, plan::readsStream);
+        var summarized = new ChunkAggregator(aggregation, plan.selection(), budget);
+        if (summarized.acceptsSummaries()) {
+            tables.add(summarized.table());
+            chunks =
+                    SegmentSummaries.consume(
+                            chunks,
+                            range,
+                            (stream, summary) -> {
+                                summarized.add(stream, summary);
+                                summary.sources()
+                                        .forEach(source -> scanned.addAndGet(source.count()));
+                            });
+        }
         threads.<StreamChunk>forEach(
-                range.chunks(snapshot, plan::readsStream),
+                chunks,
                 budget,
                 () -> {
                     var aggregator = new ChunkAggregator(aggregation, plan.selection(), budget);
@@ -168,19 +207,18 @@ public final class ShardQueryExecutor implements AutoCloseable {
                                     addChunk(source, range, plan.selection(), aggregator));
                 });
         scannedEvents.add(scanned.get());
-        if (tables.isEmpty()) tables.add(new GroupTable(aggregation, budget));
+        if (tables.isEmpty()) tables.add(summarized.table());
         return threads.call(
                 budget,
                 () -> {
                     GroupTable merged = tables.getFirst();
                     for (GroupTable other : tables.subList(1, tables.size())) {
-                        var partial = new ValueOutput();
-                        other.drainTo(partial);
-                        merged.merge(new ValueInput(partial.take()));
+                        byte[] partial = other.drainTo(new ValueOutput());
+                        budget.reserve(partial.length);
+                        merged.merge(new ValueInput(partial));
+                        budget.release(partial.length);
                     }
-                    ValueOutput out = ShardResponse.success().writeLong(scanned.get());
-                    merged.drainTo(out);
-                    return out.take();
+                    return merged.drainTo(ShardResponse.success().writeLong(scanned.get()));
                 });
     }
 
@@ -193,7 +231,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
         EventChunk chunk = source.chunk();
         if (range.contains(chunk) && aggregator.tryAddUnread(source.stream(), chunk))
             return chunk.size();
-        try (ChunkReader reader = chunk.open()) {
+        boolean readsLittle = aggregator.onlyCounts() || aggregator.acceptsSummaries();
+        try (ChunkReader reader = readsLittle ? chunk.openPartly() : chunk.open()) {
             BitSet rows = range.rows(chunk, reader);
             int inRange = rows.cardinality();
             selection.filter(source.stream(), reader, rows);
@@ -244,11 +283,17 @@ public final class ShardQueryExecutor implements AutoCloseable {
     private byte[] fields(EventSnapshot snapshot, QueryBudget budget) {
         var counts = new FieldCounts(budget);
         threads.<StreamChunk>forEach(
-                EventRange.ALL.chunks(snapshot, _ -> true),
+                SegmentSummaries.consume(
+                        EventRange.ALL.chunks(snapshot, _ -> true),
+                        EventRange.ALL,
+                        (_, summary) -> {
+                            budget.checkDeadline();
+                            counts.addAll(summary.fields());
+                        }),
                 budget,
                 () ->
                         source -> {
-                            try (ChunkReader reader = source.chunk().open()) {
+                            try (ChunkReader reader = source.chunk().openPartly()) {
                                 counts.addAll(reader.fieldSummaries());
                             }
                         });

@@ -1,5 +1,7 @@
 package io.lynse.query.source;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A few thousand events of one stream, in the order of their sequence numbers. The chunk itself is
  * a small, immutable description, and its methods other than {@link #open} read no data.
@@ -21,4 +23,17 @@ public interface EventChunk {
      * chunk is remote, this waits for it with {@link ScanWait}.
      */
     ChunkReader open();
+
+    /**
+     * Like {@link #open}, for a caller that reads only the times, the field names or one column. A
+     * remote chunk then fetches these parts, and not its segment.
+     */
+    default ChunkReader openPartly() {
+        return open();
+    }
+
+    /** Returns the remote segment that holds this chunk, or null if the chunk is local. */
+    default @Nullable SummarizedSegment segment() {
+        return null;
+    }
 }

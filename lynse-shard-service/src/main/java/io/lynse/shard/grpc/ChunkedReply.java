@@ -22,10 +22,16 @@ final class ChunkedReply {
     private static final int CHUNK_BYTES_MAX = 1 << 20;
 
     private final FlowControlledReply<Chunk> call;
+    private final int chunkBytesMax;
 
     /** Must be called before the service method returns. */
     ChunkedReply(StreamObserver<Chunk> reply) {
+        this(reply, CHUNK_BYTES_MAX);
+    }
+
+    ChunkedReply(StreamObserver<Chunk> reply, int chunkBytesMax) {
         this.call = new FlowControlledReply<>(reply);
+        this.chunkBytesMax = chunkBytesMax;
     }
 
     /**
@@ -42,9 +48,7 @@ final class ChunkedReply {
                                         BulkMessage message = response.get();
                                         message.writeTo(
                                                 new ChunkStream(
-                                                        message.size(),
-                                                        CHUNK_BYTES_MAX,
-                                                        this::emit));
+                                                        message.size(), chunkBytesMax, this::emit));
                                         call.complete();
                                     } catch (IOException disconnected) {
                                         // The caller disconnected or its deadline passed, so there

@@ -105,6 +105,9 @@ import java.util.function.Supplier;
  */
 final class ShardService extends ShardGrpc.ShardImplBase {
 
+    /** A coordinator holds the first chunk of each query response that waits for memory. */
+    private static final int QUERY_CHUNK_BYTES_MAX = 64 << 10;
+
     private final Engine engine;
     private final @Nullable ReplicaStreams streams;
     private final NodeMembership membership;
@@ -328,15 +331,17 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             super.queryEvents(request, reply);
             return;
         }
-        // The query executor has its own memory budget.
-        new ChunkedReply(reply)
-                .send(executor, RequestMemory.unbounded(), () -> eventsReply(events, request));
+        RequestMemory memory = events.newResponseMemory();
+        new ChunkedReply(reply, QUERY_CHUNK_BYTES_MAX)
+                .send(executor, memory, () -> eventsReply(events, request, memory));
     }
 
-    private BulkMessage eventsReply(ReplicaStreams events, QueryEventsRequest request) {
+    private BulkMessage eventsReply(
+            ReplicaStreams events, QueryEventsRequest request, RequestMemory memory) {
         requireReadable(request.getFence());
         byte[] response =
-                events.execute(request.getRequest().toByteArray(), Deadlines.untilCancelled());
+                events.execute(
+                        request.getRequest().toByteArray(), memory, Deadlines.untilCancelled());
         return new BulkMessage(
                 QueryEventsReply.getDefaultInstance(),
                 List.of(

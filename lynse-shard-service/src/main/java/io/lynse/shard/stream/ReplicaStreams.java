@@ -2,6 +2,7 @@ package io.lynse.shard.stream;
 
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.LogSettings;
 import io.lynse.objectstore.store.ObjectStore;
@@ -40,6 +41,16 @@ public final class ReplicaStreams {
      */
     public byte[] execute(byte[] request, Deadline deadline) {
         return executor.execute(request, events(), deadline);
+    }
+
+    /** Like {@link #execute(byte[], Deadline)}, with memory from {@link #newResponseMemory}. */
+    public byte[] execute(byte[] request, RequestMemory responseMemory, Deadline deadline) {
+        return executor.execute(request, events(), responseMemory, deadline);
+    }
+
+    /** Returns a part of the query memory, which the caller closes when the response is sent. */
+    public RequestMemory newResponseMemory() {
+        return executor.newResponseMemory();
     }
 
     /** Returns the sizes of the streams, or empty if the replica cannot read them now. */

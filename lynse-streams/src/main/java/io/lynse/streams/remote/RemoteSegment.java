@@ -3,6 +3,8 @@ package io.lynse.streams.remote;
 import io.lynse.error.LynseException;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.ScanWait;
+import io.lynse.query.source.SegmentSummary;
+import io.lynse.query.source.SummarizedSegment;
 import io.lynse.streams.segment.SegmentIndex;
 import io.lynse.streams.segment.SegmentObject;
 
@@ -10,13 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A segment of a remote block. Its chunk index is read on first use and then stays on the heap, so
  * a query downloads the segment only if it opens one of the chunks. Thread-safe.
  */
-public final class RemoteSegment {
+public final class RemoteSegment implements SummarizedSegment {
     private static final int PARALLEL_INDEX_READS = 16;
 
     private final SegmentCache cache;
@@ -47,9 +52,21 @@ public final class RemoteSegment {
             RemoteSegment segment = segments.get(next);
             chunks.addAll(
                     ScanWait.await(indexes.get(next))
-                            .chunks(segment.cache.newLocator(segment.object)));
+                            .chunks(segment.new Locator(/* keepsFrames= */ true)));
         }
         return chunks;
+    }
+
+    @Override
+    public int chunkCount() {
+        return object.description().chunks();
+    }
+
+    @Override
+    public Future<Optional<SegmentSummary>> summary() {
+        return cache.summarize(
+                object,
+                () -> ScanWait.await(index()).chunks(new Locator(/* keepsFrames= */ false)));
     }
 
     private synchronized CompletableFuture<SegmentIndex> index() {
@@ -60,5 +77,30 @@ public final class RemoteSegment {
     /** Removes the segment from the cache. The object stays in the store. */
     public void onExpired() {
         cache.discard(object);
+    }
+
+    /** Locates the chunks for one query. */
+    private final class Locator implements SegmentIndex.ChunkLocator {
+        private final AtomicBoolean downloaded = new AtomicBoolean();
+        private final boolean keepsFrames;
+
+        Locator(boolean keepsFrames) {
+            this.keepsFrames = keepsFrames;
+        }
+
+        @Override
+        public SegmentIndex.ChunkBytes locate(long offset, int bytes) {
+            return cache.locate(object, offset, bytes, downloaded);
+        }
+
+        @Override
+        public SegmentIndex.ChunkBytes locatePartly(long offset, int bytes) {
+            return cache.locatePartly(object, offset, bytes, keepsFrames);
+        }
+
+        @Override
+        public SummarizedSegment segment() {
+            return RemoteSegment.this;
+        }
     }
 }

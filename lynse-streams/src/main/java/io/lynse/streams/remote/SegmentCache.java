@@ -3,7 +3,9 @@ package io.lynse.streams.remote;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.ScanWait;
+import io.lynse.query.source.SegmentSummary;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.LocalSegmentInput;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -49,6 +52,7 @@ import java.util.function.Supplier;
  */
 public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SegmentCache.class);
+    private static final int FRAMES_HEAP_DIVISOR = 128;
     private static final String SUFFIX = ".cached";
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -71,6 +75,8 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
             long downloadedBytes,
             long failures) {}
 
+    private record FrameKey(SegmentObject object, long offset, int bytes) {}
+
     private final SegmentDownloads downloads;
     private final Path directory;
     private final long bytesMax;
@@ -78,6 +84,10 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("lynse-download-", 0).factory());
+
+    private final SummaryCache summaries = new SummaryCache(this::execute);
+    private final HeapCache<FrameKey, ObjectRange> frames =
+            new HeapCache<>(Runtime.getRuntime().maxMemory() / FRAMES_HEAP_DIVISOR);
 
     // Least recently used first.
     private final Map<SegmentObject, CachedFile> files = new LinkedHashMap<>(16, 0.75f, true);
@@ -151,13 +161,58 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
                 });
     }
 
-    /** Returns the locator for one query. */
-    SegmentIndex.ChunkLocator newLocator(SegmentObject object) {
-        var downloaded = new AtomicBoolean();
-        return (offset, bytes) -> {
-            CachedFile file = pin(object, downloaded);
-            return file != null && awaitDownload(file) ? file : bypass(object, offset, bytes);
-        };
+    /** Starts to summarize the chunks of a segment, unless the summary is cached. */
+    CompletableFuture<Optional<SegmentSummary>> summarize(
+            SegmentObject object, Supplier<List<EventChunk>> chunks) {
+        return summaries.get(object, chunks);
+    }
+
+    /**
+     * Locates a chunk in the cache, and downloads its segment if necessary.
+     *
+     * @param downloaded whether the query has downloaded the segment; this method sets it
+     */
+    SegmentIndex.ChunkBytes locate(
+            SegmentObject object, long offset, int bytes, AtomicBoolean downloaded) {
+        CachedFile file = pin(object, downloaded);
+        return file != null && awaitDownload(file) ? file : bypass(object, offset, bytes);
+    }
+
+    /**
+     * Locates a chunk without downloading its segment.
+     *
+     * @param keepsFrames whether to keep the fetched frames on the heap, for a repeated query
+     */
+    SegmentIndex.ChunkBytes locatePartly(
+            SegmentObject object, long offset, int bytes, boolean keepsFrames) {
+        CachedFile file = pin(object, new AtomicBoolean(true));
+        if (file != null && awaitDownload(file)) return file;
+        return new RangedChunk(
+                downloads.locate(object),
+                object.description().bytes(),
+                (position, length) ->
+                        keepsFrames
+                                ? readFrame(object, position, length)
+                                : read(object, position, length),
+                () -> read(object, offset, bytes),
+                corruption -> {
+                    frames.clear();
+                    return downloads.corrupt(corruption);
+                });
+    }
+
+    private ObjectRange readFrame(SegmentObject object, long offset, int bytes) {
+        var key = new FrameKey(object, offset, bytes);
+        ObjectRange frame = frames.get(key);
+        if (frame == null) {
+            frame = read(object, offset, bytes);
+            frames.put(key, frame, bytes);
+        }
+        return frame;
+    }
+
+    private ObjectRange read(SegmentObject object, long offset, int bytes) {
+        return ScanWait.await(start(() -> downloads.read(object, offset, bytes)));
     }
 
     private synchronized @Nullable CachedFile pin(SegmentObject object, AtomicBoolean downloaded) {
@@ -233,8 +288,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
         synchronized (this) {
             bypasses++;
         }
-        return new UncachedChunk(
-                ScanWait.await(start(() -> downloads.read(object, offset, bytes))));
+        return new UncachedChunk(read(object, offset, bytes));
     }
 
     private <T> CompletableFuture<T> start(Supplier<T> io) {
@@ -242,6 +296,14 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
             return CompletableFuture.supplyAsync(io, threads);
         } catch (RejectedExecutionException closed) {
             return CompletableFuture.failedFuture(unavailable("the node is stopping", closed));
+        }
+    }
+
+    private void execute(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException closed) {
+            throw unavailable("the node is stopping", closed);
         }
     }
 

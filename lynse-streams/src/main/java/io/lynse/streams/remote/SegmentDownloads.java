@@ -104,7 +104,7 @@ final class SegmentDownloads {
         return store;
     }
 
-    private String locate(SegmentObject object) {
+    String locate(SegmentObject object) {
         return store == null ? object.key() : store.locate(object.key());
     }
 

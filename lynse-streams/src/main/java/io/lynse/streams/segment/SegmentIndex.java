@@ -3,6 +3,7 @@ package io.lynse.streams.segment;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.SummarizedSegment;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,9 +27,14 @@ public final class SegmentIndex {
         void release();
     }
 
-    /** Locates the bytes of chunks. It may block. */
+    /** Locates the bytes of the chunks of one segment. It may block. */
     public interface ChunkLocator {
         ChunkBytes locate(long offset, int bytes);
+
+        /** Locates a chunk of which only a few frames will be read. */
+        ChunkBytes locatePartly(long offset, int bytes);
+
+        SummarizedSegment segment();
     }
 
     private final SegmentDescription description;
@@ -122,7 +128,20 @@ public final class SegmentIndex {
 
         @Override
         public ChunkReader open() {
-            ChunkBytes bytes = locator.locate(offset, entry.bytes());
+            return open(locator.locate(offset, entry.bytes()));
+        }
+
+        @Override
+        public ChunkReader openPartly() {
+            return open(locator.locatePartly(offset, entry.bytes()));
+        }
+
+        @Override
+        public SummarizedSegment segment() {
+            return locator.segment();
+        }
+
+        private ChunkReader open(ChunkBytes bytes) {
             SegmentFile file =
                     SegmentFile.open(
                             bytes.input(),
