@@ -89,7 +89,7 @@ class RestoreMistakesE2E {
                     node.withVariables(
                                     Map.of(
                                             "LYNSE_STORAGE_GC_GRACE_PERIOD",
-                                            "0s",
+                                            "1s",
                                             "LYNSE_RETENTION",
                                             "5s"))
                             .start()
