@@ -44,6 +44,7 @@ import java.util.concurrent.Callable;
 final class NodeRecoverCommand implements Callable<Integer> {
 
     static final String NAME = "lynse metadata recover";
+    private static final String ACCEPT_DATA_LOSS = "--accept-data-loss";
 
     @Option(
             names = "--confirm-cluster",
@@ -51,11 +52,6 @@ final class NodeRecoverCommand implements Callable<Integer> {
             description =
                     "id of the cluster to recover; without it, the command only prints its plan")
     private @Nullable String confirmedClusterId;
-
-    @Option(
-            names = "--accept-data-loss",
-            description = "also recover if the survivors may lack acknowledged writes")
-    private boolean acceptDataLoss;
 
     @Option(
             names = "--shard-api-key",
@@ -73,7 +69,12 @@ final class NodeRecoverCommand implements Callable<Integer> {
 
     private List<String> seeds = List.of();
 
-    private NodeRecoverCommand() {}
+    /** Only the command line counts, because a restore may have left the variable set. */
+    private final boolean acceptDataLoss;
+
+    private NodeRecoverCommand(boolean acceptDataLoss) {
+        this.acceptDataLoss = acceptDataLoss;
+    }
 
     /**
      * Runs the command with the arguments after {@code metadata recover}, and returns the exit
@@ -83,7 +84,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
         // Without Spring's setup, every library would log at the debug level.
         LoggingSystem.get(NodeRecoverCommand.class.getClassLoader())
                 .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
-        var command = new NodeRecoverCommand();
+        var command = new NodeRecoverCommand(args.contains(ACCEPT_DATA_LOSS));
         Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
         return ServeCommand.run(
                 command,
@@ -184,6 +185,10 @@ final class NodeRecoverCommand implements Callable<Integer> {
                         option.toBuilder().hidden(!option.longestName().matches(SHOWN));
                 if (option.longestName().equals("--config"))
                     changed.description("the node's YAML file");
+                if (option.longestName().equals(ACCEPT_DATA_LOSS))
+                    changed.description(
+                            "also recover if the survivors may lack acknowledged writes; only the"
+                                    + " flag counts, not the variable");
                 command.remove(option).addOption(changed.build());
             }
             return command;
