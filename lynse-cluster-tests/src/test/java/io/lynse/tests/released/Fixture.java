@@ -56,6 +56,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have a node whose log events have ids. */
     static final List<String> EVENT_ID_VERSIONS = List.of("v6");
 
+    /** The format versions that have a standalone node and a cluster with recorded log settings. */
+    static final List<String> LOG_SETTINGS_VERSIONS = List.of("v7");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;
