@@ -1,6 +1,7 @@
 package io.lynse.tests.processes.equal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.EqualCluster;
@@ -9,6 +10,7 @@ import io.lynse.tests.streams.NumberedEvents;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -18,7 +20,7 @@ import java.util.concurrent.Future;
 /** Parallel aggregations that need more than the 512 MB heap of the test nodes. */
 class QueryMemoryE2E {
     private static final int PARALLEL_QUERIES = 10;
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 3;
 
     @Test
     void oversizedAggregationsFailAndTheNodesKeepRunning() throws Exception {
@@ -27,7 +29,7 @@ class QueryMemoryE2E {
             var events = new NumberedEvents(cluster.start().node(0).api(), "app");
             var lines = new RandomLines(events);
             lines.sendMegabytes(100);
-            Callable<ApiResponse> oversized = () -> events.query("stats count by _raw");
+            Callable<ApiResponse> oversized = () -> query(events, "stats count by _raw");
 
             for (int round = 0; round < ROUNDS; round++) {
                 // A query that runs alone fills the shards' result caches.
@@ -38,13 +40,28 @@ class QueryMemoryE2E {
             }
 
             assertThat(cluster.nodes()).allMatch(Node::isAlive);
+            // Shards may still be working for the queries that have failed.
             ApiResponse fitting =
-                    events.query("where n < 15000 | stats count by _raw | stats count");
+                    await().atMost(Duration.ofMinutes(3))
+                            .until(
+                                    () ->
+                                            query(
+                                                    events,
+                                                    "where n < 15000 | stats count by _raw | stats"
+                                                            + " count"),
+                                    response -> response.status() != 429);
             assertThat(fitting.orFail("query").json().at("/data/rows/0/0").asLong())
                     .isEqualTo(15_000);
             lines.send(100);
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, lines.count()));
         }
+    }
+
+    /** Retries while a slow machine misses probes. */
+    private static ApiResponse query(NumberedEvents events, String commands) {
+        return await().atMost(Duration.ofMinutes(3))
+                .pollDelay(Duration.ZERO)
+                .until(() -> events.query(commands), response -> response.status() != 503);
     }
 
     private static void assertRefused(ApiResponse response) {

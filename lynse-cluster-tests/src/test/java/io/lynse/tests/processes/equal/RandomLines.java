@@ -1,9 +1,12 @@
 package io.lynse.tests.processes.equal;
 
+import static org.awaitility.Awaitility.await;
+
 import io.lynse.tests.streams.NumberedEvents;
 
-import java.io.IOException;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 
@@ -25,12 +28,18 @@ final class RandomLines {
         return count;
     }
 
-    void sendMegabytes(int megabytes) throws IOException {
+    void sendMegabytes(int megabytes) {
         for (int sent = 0; sent < megabytes; sent++) send(LINES_PER_MEGABYTE);
     }
 
-    void send(int lines) throws IOException {
-        events.sendLines(LongStream.range(count, count + lines).mapToObj(this::line).toList(), null)
+    void send(int lines) {
+        List<String> batch = LongStream.range(count, count + lines).mapToObj(this::line).toList();
+        // A slow machine can miss probes. The key makes the retry safe.
+        await().atMost(Duration.ofMinutes(2))
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> events.sendLines(batch, "batch-" + count),
+                        response -> response.status() != 503 && response.status() != 504)
                 .orFail("ingest");
         count += lines;
     }
