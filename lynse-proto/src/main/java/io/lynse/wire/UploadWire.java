@@ -15,7 +15,8 @@ public final class UploadWire {
                         .setLocation(report.location())
                         .setPendingCheckpoints(report.pendingCheckpoints())
                         .setPendingBlocks(report.pendingBlocks())
-                        .setLastError(report.lastError());
+                        .setLastError(report.lastError())
+                        .setClaimRejected(report.claimRejected());
         Duration age = report.restorePointAge();
         if (age != null) message.setRestorePointAgeMillis(age.toMillis());
         return message.build();
@@ -29,6 +30,7 @@ public final class UploadWire {
                 message.hasRestorePointAgeMillis()
                         ? Duration.ofMillis(message.getRestorePointAgeMillis())
                         : null,
-                message.getLastError());
+                message.getLastError(),
+                message.getClaimRejected());
     }
 }

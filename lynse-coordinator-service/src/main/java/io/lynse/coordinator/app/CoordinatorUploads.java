@@ -6,6 +6,7 @@ import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.upload.ImageUploader;
+import io.lynse.coordinator.upload.PrimaryClaims;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
@@ -32,7 +33,9 @@ class CoordinatorUploads {
         // A coordinator without a data directory has no node id to serve as the anchor.
         if (store.store().isPresent() && !claimAnchor.isEmpty())
             ClaimedObjectStore.createAnchor(Path.of(claimAnchor));
-        var uploader = new ImageUploader(store, authority, lease);
+        var uploader =
+                new ImageUploader(
+                        store, authority, lease, () -> PrimaryClaims.of(authority.image(), health));
         health.trackImageUploads(uploader::report);
         Gauge.builder(
                         "lynse.image.upload.failing",

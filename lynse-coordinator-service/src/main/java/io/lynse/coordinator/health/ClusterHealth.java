@@ -27,12 +27,16 @@ public final class ClusterHealth {
     private final Map<ShardGroupId, ReplicationLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Lsn> committed = new ConcurrentHashMap<>();
     private final Map<String, Integer> formatLevels = new ConcurrentHashMap<>();
+    private final Map<String, UploadReport> lastUploads = new ConcurrentHashMap<>();
     private volatile Supplier<Optional<UploadReport>> imageUploads = Optional::empty;
     private volatile boolean hasStreams;
     private volatile boolean advisesRestore;
 
     public void put(NodeStatus status) {
         NodeReport report = status.report();
+        // Before the format level, which shows PrimaryClaims that the member has reported.
+        UploadReport uploads = report == null ? null : report.uploads();
+        if (uploads != null && status.isHealthy()) lastUploads.put(status.member().uri(), uploads);
         // The member at a wiped node's address still shows which version runs there.
         if (report != null) formatLevels.put(status.member().uri(), report.formatLevel());
         if (report != null && report.hasStreams() && status.isHealthy()) hasStreams = true;
@@ -68,6 +72,12 @@ public final class ClusterHealth {
     void removeNodesIf(Predicate<String> uris) {
         nodes.keySet().removeIf(uris);
         formatLevels.keySet().removeIf(uris);
+        lastUploads.keySet().removeIf(uris);
+    }
+
+    /** Returns a member's last upload report, even if the member is down. */
+    public Optional<UploadReport> lastUploads(String uri) {
+        return Optional.ofNullable(lastUploads.get(uri));
     }
 
     /**

@@ -46,6 +46,11 @@ public final class ClusterBackupSource implements BackupSource {
         if (leadership.heldLease().isEmpty()) throw new LynseException(leadership.noLeaderError());
     }
 
+    @Override
+    public void requireSoleWriter() {
+        images.requireValidClaims();
+    }
+
     /**
      * The image is taken after the manifests, so that its id counters are above every stored row. A
      * group that is added in the meantime causes another round.

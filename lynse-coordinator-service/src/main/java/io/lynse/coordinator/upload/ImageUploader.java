@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Stores the cluster image while this coordinator is the leader. Only an {@link ImageChange} causes
@@ -48,6 +49,7 @@ public final class ImageUploader implements AutoCloseable {
     private final Duration counterInterval;
     private final MetadataAuthority authority;
     private final Leadership leadership;
+    private final Supplier<PrimaryClaims> claims;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("lynse-image-upload").unstarted(this::run);
     private final ReentrantLock uploadLock = new ReentrantLock();
@@ -58,12 +60,16 @@ public final class ImageUploader implements AutoCloseable {
     private long storedNanos = System.nanoTime(); // Guarded by uploadLock.
 
     public ImageUploader(
-            ConfiguredStore configured, MetadataAuthority authority, Leadership leadership) {
+            ConfiguredStore configured,
+            MetadataAuthority authority,
+            Leadership leadership,
+            Supplier<PrimaryClaims> claims) {
         this.store = configured.store().orElse(null);
         this.counterInterval =
                 Collections.min(List.of(configured.uploadInterval(), COUNTER_INTERVAL_MAX));
         this.authority = authority;
         this.leadership = leadership;
+        this.claims = claims;
     }
 
     public void start() {
@@ -124,7 +130,8 @@ public final class ImageUploader implements AutoCloseable {
             try {
                 LeaseEpoch lease = leadership.heldLease().orElse(null);
                 if (lease == null) lastError = "";
-                if (lease != null && store != null) update(store, lease, false);
+                if (lease != null && store != null && claims.get().reported())
+                    update(store, lease, false);
             } catch (RuntimeException failure) {
                 onFailure(failure);
             } finally {
@@ -133,7 +140,13 @@ public final class ImageUploader implements AutoCloseable {
         }
     }
 
+    /** Throws unless the primaries' claims allow this coordinator to change the store. */
+    void requireValidClaims() {
+        claims.get().requireValid();
+    }
+
     private StoredImage update(ObjectStore target, LeaseEpoch lease, boolean immediately) {
+        requireValidClaims();
         // A failed PUT may have taken effect, so the store is read again after a failure.
         KnownImage last = lastError.isEmpty() ? knownUnder(lease) : null;
         if (last == null) last = readNewest(target, lease);

@@ -49,6 +49,7 @@ class ImageUploaderIT {
 
     private final InMemoryAuthority authority = new InMemoryAuthority(INITIAL);
     private final ObjectStore store;
+    private PrimaryClaims claims = new PrimaryClaims(true, null);
 
     ImageUploaderIT(@TempDir Path bucket) {
         store = new DirectoryObjectStore(bucket);
@@ -101,6 +102,13 @@ class ImageUploaderIT {
         assertThat(store.list("")).hasSize(1);
     }
 
+    @Test
+    void noImageIsStoredWhileAPrimaryIsACopy() {
+        claims = new PrimaryClaims(true, "a copy");
+        assertThatThrownBy(() -> storeNow(authority)).isInstanceOf(LynseException.class);
+        assertThat(store.list("")).isEmpty();
+    }
+
     private long storeNow(InMemoryAuthority source) {
         try (ImageUploader uploader = uploader(source)) {
             return uploader.storeNow(Deadline.after(TIMEOUT)).metaEpoch();
@@ -108,7 +116,8 @@ class ImageUploaderIT {
     }
 
     private ImageUploader uploader(InMemoryAuthority source) {
-        return new ImageUploader(ConfiguredStore.of(store), source, FixedLeadership.alone());
+        return new ImageUploader(
+                ConfiguredStore.of(store), source, FixedLeadership.alone(), () -> claims);
     }
 
     private void propose(Command command) {

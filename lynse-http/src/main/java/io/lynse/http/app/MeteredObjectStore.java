@@ -1,5 +1,6 @@
 package io.lynse.http.app;
 
+import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,7 +19,9 @@ record MeteredObjectStore(ObjectStore store, MeterRegistry registry) implements 
 
     @Override
     public void put(String key, long bytes, ObjectContent content) {
-        run("put", () -> store.put(key, bytes, content));
+        run(
+                BucketLayout.isDirectoryClaim(key) ? "claim" : "put",
+                () -> store.put(key, bytes, content));
     }
 
     @Override

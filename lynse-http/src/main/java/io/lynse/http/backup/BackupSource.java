@@ -30,7 +30,7 @@ public interface BackupSource {
     void requireLeader();
 
     /**
-     * Checks that no other node has taken over the prefix. A cluster's sweep needs no such check.
+     * Checks that no other node has taken over the prefix.
      *
      * @throws LynseException otherwise
      */

@@ -53,7 +53,12 @@ public final class ClaimPolicy {
         /**
          * Another process has renewed the claim. Either may be the original, so sweeps must stop.
          */
-        SUPERSEDED
+        SUPERSEDED,
+        /**
+         * The store lacks the directory's later claims, as an outdated copy of a bucket does. It
+         * may also lack log blocks, so sweeps must stop.
+         */
+        OUTDATED_STORE
     }
 
     /**
@@ -77,7 +82,8 @@ public final class ClaimPolicy {
                 !stored.isEmpty()
                         && stored.stream()
                                 .allMatch(each -> each.generation() < own.generation() - 1);
-        return overtaken || unrelated ? ClaimDecision.SUPERSEDED : ClaimDecision.OWNER;
+        if (overtaken) return ClaimDecision.SUPERSEDED;
+        return unrelated ? ClaimDecision.OUTDATED_STORE : ClaimDecision.OWNER;
     }
 
     /**

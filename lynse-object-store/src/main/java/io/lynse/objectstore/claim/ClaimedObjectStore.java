@@ -83,15 +83,25 @@ public final class ClaimedObjectStore implements ObjectStore {
 
     private void run(long intervalMillis) {
         try {
+            // A coordinator needs the result before this node's first upload.
+            inspect();
             while (!closed.await(intervalMillis, TimeUnit.MILLISECONDS)) renew();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
     }
 
+    void inspect() {
+        runLogged(claim::inspect);
+    }
+
     void renew() {
+        runLogged(() -> claim.verify(null, true));
+    }
+
+    private void runLogged(Runnable check) {
         try {
-            claim.verify(null, true);
+            check.run();
         } catch (ObjectStoreException failed) {
             log.atDebug().addKeyValue("reason", failed.getMessage()).log("claim not renewed");
         } catch (RuntimeException unexpected) {

@@ -30,6 +30,9 @@ final class DirectoryClaim {
     private static final Logger log = LoggerFactory.getLogger(DirectoryClaim.class);
     private static final byte[] CONTENT =
             "This data directory is in use.\n".getBytes(StandardCharsets.UTF_8);
+    private static final String COPY_ADVICE =
+            ". If this node is a test copy, leave it so. If it is production, stop the other copy"
+                    + " for good, and run";
 
     private final ObjectStore store;
     private final Path anchor;
@@ -37,6 +40,7 @@ final class DirectoryClaim {
     private final Path takeover;
     private @Nullable ClaimFile state; // Null until the anchor exists.
     private boolean renewed;
+    private boolean takeoverPending; // The takeover file was consumed before the first upload.
     private volatile @Nullable String problem;
 
     DirectoryClaim(ObjectStore store, Path anchor) {
@@ -63,7 +67,10 @@ final class DirectoryClaim {
             Fingerprint current = Fingerprint.of(anchor);
             ClaimFile known = load(current);
             String target = cluster == null ? known.cluster() : cluster;
-            if (target.isEmpty()) return;
+            if (target.isEmpty()) {
+                verifyUnused(known, current);
+                return;
+            }
             if (known.cluster().isEmpty() && wasCopiedAfterLastUpload(target)) {
                 known = ClaimFile.unused(current.unknownOriginal());
                 state = known;
@@ -72,7 +79,7 @@ final class DirectoryClaim {
                 known = ClaimFile.unused(known.anchor());
             }
             List<Claim> stored = storedClaims(target, known);
-            boolean takesOver = Files.exists(takeover);
+            boolean takesOver = takeoverPending || Files.exists(takeover);
             if (!takesOver) requireOwner(target, known, stored, current);
             if (renew || takesOver || !renewed) renew(target, known, stored, current, takesOver);
             if (problem != null) log.atInfo().log("this node may change the object store again");
@@ -85,14 +92,52 @@ final class DirectoryClaim {
         }
     }
 
+    /**
+     * Detects a problem without renewing the claim, so the process does not need the lock of the
+     * data directory yet. Blocks.
+     */
+    synchronized void inspect() {
+        if (state != null || !Files.exists(anchor) || !Files.exists(file) || Files.exists(takeover))
+            return;
+        try {
+            Fingerprint current = Fingerprint.of(anchor);
+            updateProblem(ClaimFile.open(file, current), current);
+        } catch (IOException failure) {
+            log.atDebug().setCause(failure).log("cannot read the claim of the data directory");
+        }
+    }
+
+    /**
+     * Checks a directory that has never changed the store. Consumes the takeover file, because a
+     * later copy of the directory would inherit it.
+     */
+    private void verifyUnused(ClaimFile known, Fingerprint current) throws IOException {
+        if (Files.exists(takeover)) {
+            known = ClaimFile.unused(current);
+            known.write(file);
+            state = known;
+            Files.deleteIfExists(takeover);
+            takeoverPending = true;
+        }
+        updateProblem(known, current);
+    }
+
+    private void updateProblem(ClaimFile known, Fingerprint current) {
+        String cluster = known.cluster();
+        List<Claim> stored = cluster.isEmpty() ? List.of() : storedClaims(cluster, known);
+        ClaimDecision decision = decide(cluster, known, stored, current);
+        if (decision == ClaimDecision.OWNER) problem = null;
+        else reject(decision, cluster);
+    }
+
     private ClaimFile load(Fingerprint current) throws IOException {
         ClaimFile known = state;
         // A new node id, as --adopt-copy assigns it, makes this another directory.
         if (known == null || !known.anchor().directory().equals(current.directory())) {
             known = ClaimFile.open(file, current);
             state = known;
-            problem = null;
             renewed = false;
+            takeoverPending = false;
         }
         return known;
     }
@@ -138,6 +183,7 @@ final class DirectoryClaim {
         String prefix = BucketLayout.directoryClaimsPrefix(cluster, current.directory());
         store.put(prefix + claim.name(), CONTENT);
         Files.deleteIfExists(takeover);
+        takeoverPending = false;
         // Each process lists after its own PUT, so at most one wins a generation.
         List<Claim> after = storedClaims(cluster, next);
         requireOwner(cluster, next, after, current);
@@ -157,21 +203,54 @@ final class DirectoryClaim {
 
     private void requireOwner(
             String cluster, ClaimFile known, List<Claim> stored, Fingerprint current) {
-        boolean copied = current.isCopyOf(known.anchor());
-        String prefix = BucketLayout.clusterPrefix(cluster);
-        boolean usedWithoutClaim =
-                copied && known.cluster().isEmpty() && !store.listDirectories(prefix).isEmpty();
-        ClaimDecision decision =
-                ClaimPolicy.decide(known.claim(), stored, copied, usedWithoutClaim);
+        ClaimDecision decision = decide(cluster, known, stored, current);
         if (decision == ClaimDecision.OWNER) return;
+        String reason = reject(decision, cluster);
+        if (decision != ClaimDecision.COPY) SweepHold.store(store, cluster);
+        throw new ObjectStoreException(StoreFailure.MISCONFIGURED, reason, null);
+    }
+
+    /** If the cluster is empty, the objects of any cluster count as the original's. */
+    private ClaimDecision decide(
+            String cluster, ClaimFile known, List<Claim> stored, Fingerprint current) {
+        boolean copied = current.isCopyOf(known.anchor());
+        boolean usedWithoutClaim =
+                copied
+                        && known.cluster().isEmpty()
+                        && !store.listDirectories(prefix(cluster)).isEmpty();
+        return ClaimPolicy.decide(known.claim(), stored, copied, usedWithoutClaim);
+    }
+
+    private static String prefix(String cluster) {
+        return cluster.isEmpty() ? "" : BucketLayout.clusterPrefix(cluster);
+    }
+
+    /** Records the problem, and returns its description. */
+    private String reject(ClaimDecision decision, String cluster) {
+        String location = store.locate(prefix(cluster));
+        String cause =
+                switch (decision) {
+                    case OWNER -> throw new IllegalArgumentException("an owner has no problem");
+                    case COPY ->
+                            "this data directory is a copy, and the original uses "
+                                    + location
+                                    + COPY_ADVICE;
+                    case SUPERSEDED ->
+                            "another node with a copy of this data directory has used "
+                                    + location
+                                    + COPY_ADVICE;
+                    case OUTDATED_STORE ->
+                            location
+                                    + " is older than the store that this node last used, and may"
+                                    + " lack log blocks. If you are moving to another bucket, stop"
+                                    + " every node, synchronize the bucket again, and delete "
+                                    + store.locate(BucketLayout.sweepHold(cluster))
+                                    + ". To use the store as it is, delete that object, and run";
+                };
         String reason =
                 "uploads, backups and sweeps are suspended, because "
-                        + (decision == ClaimDecision.COPY
-                                ? "this data directory is a copy, and the original uses "
-                                : "another node with a copy of this data directory has used ")
-                        + store.locate(prefix)
-                        + ". If this node is a test copy, leave it so. If it is production, stop"
-                        + " the other copy for good, and run `touch "
+                        + cause
+                        + " `touch "
                         + takeover
                         + "`";
         if (problem == null)
@@ -179,7 +258,6 @@ final class DirectoryClaim {
                     .addKeyValue("reason", reason)
                     .log("this node must not change the object store");
         problem = reason;
-        if (decision == ClaimDecision.SUPERSEDED) SweepHold.store(store, cluster);
-        throw new ObjectStoreException(StoreFailure.MISCONFIGURED, reason, null);
+        return reason;
     }
 }

@@ -100,6 +100,11 @@ public final class BucketLayout {
         return clusterPrefix(cluster) + "sweep-hold";
     }
 
+    /** Returns whether the key is a claim of a data directory. */
+    public static boolean isDirectoryClaim(String key) {
+        return key.startsWith("/directories/", key.indexOf('/'));
+    }
+
     /** Returns the prefix of the claims of one data directory and its copies. */
     public static String directoryClaimsPrefix(String cluster, String directory) {
         return clusterPrefix(cluster) + "directories/" + encodeName(directory) + "/";

@@ -1,6 +1,7 @@
 package io.lynse.objectstore.claim;
 
 import static io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision.COPY;
+import static io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision.OUTDATED_STORE;
 import static io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision.OWNER;
 import static io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision.SUPERSEDED;
 
@@ -52,7 +53,7 @@ class ClaimPolicyTest {
                             List.of(new Claim(3, "other")),
                             false,
                             false,
-                            SUPERSEDED),
+                            OUTDATED_STORE),
                     arguments("a file copy", List.of(OWN), true, false, COPY),
                     arguments(
                             "a file copy of a node that has never uploaded",

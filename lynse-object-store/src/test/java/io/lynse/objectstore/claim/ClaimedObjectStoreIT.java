@@ -111,6 +111,52 @@ class ClaimedObjectStoreIT {
         original.put(IMAGE, new byte[1]);
     }
 
+    @Test
+    void aCopyReportsItsProblemBeforeItsFirstChange() throws IOException {
+        copy();
+        List<ObjectStore.ObjectInfo> before = store.list("");
+        ClaimedObjectStore copy = start("copy");
+        copy.inspect();
+        ClaimedObjectStore original = start("original");
+        original.inspect();
+        assertThat(copy.readOnlyReason()).isPresent();
+        assertThat(original.readOnlyReason()).isEmpty();
+        assertThat(store.list("")).isEqualTo(before);
+    }
+
+    @Test
+    void aMovedReplicaReportsItsProblemAndConsumesItsTakeover() throws IOException {
+        Files.writeString(directory.resolve("original"), "a node that has never uploaded");
+        start("original").renew();
+        copy();
+        ClaimedObjectStore moved = start("copy");
+        moved.renew();
+        assertThat(moved.readOnlyReason()).isPresent();
+
+        Files.createFile(directory.resolve("copy.takeover"));
+        moved.renew();
+        assertThat(moved.readOnlyReason()).isEmpty();
+        assertThat(directory.resolve("copy.takeover")).doesNotExist();
+        start("copy").put(IMAGE, new byte[1]);
+    }
+
+    @Test
+    void anOutdatedBucketIsUsableAfterAnotherSynchronization() {
+        var bucket = new DirectoryObjectStore(directory.resolve("other"));
+        Runnable synchronize =
+                () -> store.list("").forEach(each -> bucket.put(each.key(), new byte[1]));
+        synchronize.run();
+        start("original").renew();
+        start("original").renew();
+        var migrated = new ClaimedObjectStore(bucket, directory.resolve("original"));
+        assertReadOnly(migrated);
+        assertThat(migrated.readOnlyReason()).get().asString().contains("synchronize");
+
+        synchronize.run();
+        migrated.put(IMAGE, new byte[1]);
+        assertThat(migrated.readOnlyReason()).isEmpty();
+    }
+
     private ClaimedObjectStore start(String name) {
         return new ClaimedObjectStore(store, directory.resolve(name));
     }

@@ -20,6 +20,17 @@ class BucketLayoutTest {
     private static final Epoch EPOCH = new Epoch(7);
 
     @Test
+    void onlyAKeyBelowAClustersDirectoriesIsAClaim() {
+        assertThat(
+                        BucketLayout.isDirectoryClaim(
+                                BucketLayout.directoryClaimsPrefix("c", "d") + "1-t"))
+                .isTrue();
+        assertThat(BucketLayout.isDirectoryClaim(BucketLayout.backup("c", "directories")))
+                .isFalse();
+        assertThat(BucketLayout.isDirectoryClaim("a")).isFalse();
+    }
+
+    @Test
     void keysNeverChange() {
         String epoch = "c/groups/g0/e0000000000000000007/";
         var file = new SnapshotFile("collections/3/_0.cfs", 9, 1, 0xabc);

@@ -13,13 +13,25 @@ import java.time.Duration;
  * @param restorePointAge the time since the oldest change that the restore point lacks, or zero if
  *     it lacks none; null if no restore point is known
  * @param lastError why the last upload failed; empty if it succeeded
+ * @param claimRejected whether the claim of the data directory forbids changes to the store
  */
 public record UploadReport(
         String location,
         int pendingCheckpoints,
         int pendingBlocks,
         @Nullable Duration restorePointAge,
-        String lastError) {
+        String lastError,
+        boolean claimRejected) {
+
+    /** Creates the report of a writer whose claim has not been rejected. */
+    public UploadReport(
+            String location,
+            int pendingCheckpoints,
+            int pendingBlocks,
+            @Nullable Duration restorePointAge,
+            String lastError) {
+        this(location, pendingCheckpoints, pendingBlocks, restorePointAge, lastError, false);
+    }
 
     /** Returns the report of a process that has a store but is not the current writer. */
     public static UploadReport inactive(String location) {
@@ -31,7 +43,18 @@ public record UploadReport(
         return isFailing()
                 ? this
                 : new UploadReport(
-                        location, pendingCheckpoints, pendingBlocks, restorePointAge, error);
+                        location,
+                        pendingCheckpoints,
+                        pendingBlocks,
+                        restorePointAge,
+                        error,
+                        claimRejected);
+    }
+
+    /** Returns this report with a rejected claim. The reason replaces any other error. */
+    public UploadReport withRejectedClaim(String reason) {
+        return new UploadReport(
+                location, pendingCheckpoints, pendingBlocks, restorePointAge, reason, true);
     }
 
     public int pendingUploads() {

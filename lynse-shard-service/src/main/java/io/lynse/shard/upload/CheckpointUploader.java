@@ -218,14 +218,16 @@ public final class CheckpointUploader implements AutoCloseable {
         int blocks = pendingBlocks.getAsInt();
         synchronized (this) {
             Term current = currentTerm();
-            return Optional.of(
+            UploadReport report =
                     current == null
                             ? UploadReport.inactive(location)
                             : current.schedule
                                     .report(location, blocks, System.nanoTime())
-                                    .orError(store.readOnlyReason().orElse(""))
                                     .orError(blockError)
-                                    .orError(current.publisher.losses()));
+                                    .orError(current.publisher.losses());
+            // A replica also reports its claim, because a failover would suspend the uploads.
+            return Optional.of(
+                    store.readOnlyReason().map(report::withRejectedClaim).orElse(report));
         }
     }
 

@@ -79,7 +79,7 @@ class S3UploadE2E {
             long puts = puts(cluster);
             assertThat(puts).isPositive();
             Thread.sleep(IDLE);
-            assertThat(puts(cluster)).as("PUTs of an idle cluster").isEqualTo(puts);
+            assertThat(puts(cluster)).as("data PUTs of an idle cluster").isEqualTo(puts);
             for (Node each : cluster.nodes()) {
                 assertThat(each.output()).doesNotContain(MinioServer.SECRET_KEY);
             }

@@ -77,7 +77,7 @@ final class BucketClone {
         starts++;
         switch (simulation.bug.decide(copied, stored, fileCopy)) {
             case COPY -> {}
-            case SUPERSEDED -> holdSweeps();
+            case SUPERSEDED, OUTDATED_STORE -> holdSweeps();
             case OWNER -> publish(contents.expire(simulation.nextId(), 0));
         }
     }
