@@ -38,6 +38,7 @@ public final class SnapshotFetch {
     private volatile String lastError = "";
     // The lease whose manifest the staged data was checked against.
     private RemoteSnapshotSource.@Nullable Lease stagedLease;
+    private boolean begun;
     private volatile @Nullable String leaseId;
 
     /** Aborts a running call. */
@@ -100,6 +101,11 @@ public final class SnapshotFetch {
         leaseId = lease.id();
         // Reads all staged data.
         if (stagedLease == null || !stagedLease.id().equals(lease.id())) {
+            // An old error would hide the progress of this check. The error of a failed check or of
+            // corrupt staged data stays, so that a member that keeps failing is replaced.
+            if (!begun || stagedLease != null) lastError = "";
+            begun = true;
+            stagedLease = null;
             receiver.begin(lease.manifest());
         }
         stagedLease = lease;

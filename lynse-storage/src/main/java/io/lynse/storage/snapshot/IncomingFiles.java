@@ -1,5 +1,6 @@
 package io.lynse.storage.snapshot;
 
+import java.util.function.LongConsumer;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
 
@@ -91,7 +92,7 @@ public final class IncomingFiles implements AutoCloseable {
 
     /**
      * Prepares the staging directory for a manifest. Existing files that belong to the manifest are
-     * verified and kept. All others are deleted.
+     * verified and kept. All others are deleted. {@link #bytesDone} advances during the verification.
      *
      * @throws UncheckedIOException on an I/O error
      */
@@ -134,19 +135,20 @@ public final class IncomingFiles implements AutoCloseable {
         CheckpointFile expected = manifest.files().get(file);
         Path target = finalPath(expected);
         Files.createDirectories(parent(target));
+        long before = bytesDone.get();
+        LongConsumer progress = checked -> bytesDone.set(before + checked);
         if (Files.exists(target)
                 && Files.size(target) == expected.bytes()
-                && checksumOf(expected, target).matches()) {
+                && checksumOf(expected, target, progress).matches()) {
             complete.set(file);
-            bytesDone.addAndGet(expected.bytes());
             Files.deleteIfExists(partialPath(expected));
             return;
         }
+        bytesDone.set(before);
         Files.deleteIfExists(target);
         if (expected.bytes() > 0 && !Files.exists(partialPath(expected))) return;
-        PartialFile part = openPartial(file, expected);
+        PartialFile part = openPartial(file, expected, progress);
         long received = part.checksum.bytes();
-        bytesDone.addAndGet(received);
         // The file is empty, or was fully received before a crash.
         if (received >= expected.bytes()) finishFile(part, expected);
         closePart();
@@ -189,7 +191,7 @@ public final class IncomingFiles implements AutoCloseable {
         }
         CheckpointFile expected = manifest.files().get(file);
         try {
-            PartialFile part = openPartial(file, expected);
+            PartialFile part = openPartial(file, expected, _ -> {});
             long received = part.checksum.bytes();
             if (offset != received || chunk.remaining() > expected.bytes() - received) {
                 throw new IllegalArgumentException(
@@ -268,12 +270,12 @@ public final class IncomingFiles implements AutoCloseable {
         }
     }
 
-    private PartialFile openPartial(int file, CheckpointFile expected) throws IOException {
+    private PartialFile openPartial(int file, CheckpointFile expected, LongConsumer progress) throws IOException {
         if (open != null && open.file == file) return open;
         closePart();
         Path part = partialPath(expected);
         FileChecksum checksum =
-                Files.exists(part) ? checksumOf(expected, part) : new FileChecksum(expected);
+                Files.exists(part) ? checksumOf(expected, part, progress) : new FileChecksum(expected);
         open =
                 new PartialFile(
                         file,
@@ -300,11 +302,14 @@ public final class IncomingFiles implements AutoCloseable {
         return files().resolve(file.path() + "." + file.bytes() + "." + checksum + ".part");
     }
 
-    private static FileChecksum checksumOf(CheckpointFile file, Path found) throws IOException {
+    private static FileChecksum checksumOf(CheckpointFile file, Path found, LongConsumer progress) throws IOException {
         var checksum = new FileChecksum(file);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
         try (FileChannel in = FileChannel.open(found, StandardOpenOption.READ)) {
-            while (in.read(buffer.clear(), checksum.bytes()) > 0) checksum.add(buffer.flip());
+            while (in.read(buffer.clear(), checksum.bytes()) > 0) {
+ checksum.add(buffer.flip());
+ progress.accept(checksum.bytes());
+}
         }
         return checksum;
     }

@@ -101,8 +101,9 @@ public final class SnapshotReceiver implements AutoCloseable {
         var staged = new IncomingFiles(directory, manifest);
         IncomingFiles previous = files;
         if (previous != null) previous.close();
-        staged.begin(manifest);
+        // Published first, because a member without visible progress is replaced.
         files = staged;
+        staged.begin(manifest);
         LongSupplier remaining = () -> staged.bytesTotal() - staged.bytesDone();
         long missing = budget.reserve(directory, remaining, disk, watermarks);
         if (missing > 0) {
