@@ -1,5 +1,6 @@
 package io.lynse.coordinator.formation;
 
+import java.nio.file.Path;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.HostStatus;
@@ -14,7 +15,6 @@ import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.RaftRole;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,14 +39,15 @@ public final class SecondClusterMonitor implements AutoCloseable {
     private final HostImage self;
     private final MetadataAuthority authority;
     private final ShardClients shards;
+    private final ConflictMarker conflict;
     private final CompletableFuture<Boolean> leaving = new CompletableFuture<>();
     private final Thread thread =
             Thread.ofVirtual().name("second-cluster-monitor").unstarted(this::run);
 
-    private volatile @Nullable String conflict;
     private volatile boolean emptyAtClose;
 
-    public SecondClusterMonitor(HostImage self, MetadataAuthority authority, ShardClients shards) {
+    public SecondClusterMonitor(HostImage self, MetadataAuthority authority, ShardClients shards, Path dataDirectory) {
+        this.conflict = new ConflictMarker(dataDirectory);
         this.self = self;
         this.authority = authority;
         this.shards = shards;
@@ -69,14 +70,15 @@ public final class SecondClusterMonitor implements AutoCloseable {
         return emptyAtClose;
     }
 
-    /** Returns the cause and the remedy while another cluster lists this host's address. */
+    /** Returns the cause and the remedy of a conflict that is not resolved yet. */
     public Optional<String> conflict() {
-        return Optional.ofNullable(conflict);
+        return conflict.message();
     }
 
     private void run() {
         while (!leaving.isDone()) {
             try {
+                conflict.refresh();
                 ClusterImage image = authority.image();
                 announceVoters(image);
                 check(image);
@@ -125,10 +127,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
         HostStatus status =
                 shards.host(self.uri()).describe(null, null, Deadline.after(CALL_TIMEOUT));
         String other = SecondClusterPolicy.otherCluster(image, status).orElse(null);
-        if (other == null) {
-            conflict = null;
-            return;
-        }
+        if (other == null) return;
         String cause =
                 "node %s belongs to cluster %s, but the running cluster %s (voters: %s) also lists its address. This happens if a seed loses its disk, and forms a second cluster before the other nodes start. "
                         .formatted(
@@ -137,11 +136,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
                                 other,
                                 String.join(", ", status.pollingVoters()));
         SecondClusterPolicy.Verdict verdict = verdict(image);
-        String message = cause + remedy(verdict, other);
-        if (!message.equals(conflict)) {
-            log.atError().addKeyValue("reason", message).log("two clusters list this node");
-        }
-        conflict = message;
+        conflict.record(cause + remedy(verdict, other));
         if (verdict == SecondClusterPolicy.Verdict.LEAVE) leaving.complete(true);
     }
 

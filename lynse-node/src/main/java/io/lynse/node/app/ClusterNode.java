@@ -152,8 +152,8 @@ class ClusterNode {
     @Bean(initMethod = "start")
     @DependsOn("memberReconciler")
     SecondClusterMonitor secondClusterMonitor(
-            HostBootstrap.Result bootstrap, MetadataAuthority authority, ShardClients shards) {
-        return new SecondClusterMonitor(bootstrap.self(), authority, shards);
+            HostBootstrap.Result bootstrap, MetadataAuthority authority, ShardClients shards, ClusterNodeSettings node) {
+        return new SecondClusterMonitor(bootstrap.self(), authority, shards, node.dataDir());
     }
 
     /** Runs after the API key check, because the rejection names both clusters. */

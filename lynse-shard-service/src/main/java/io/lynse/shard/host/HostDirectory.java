@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *   placement, keep-members   see {@link DeletionGuard}
  *   metadata/                 the Raft log and snapshots
  *   metadata.superseded/      Raft groups that a recovery has replaced
+ *   second-cluster            present after another cluster has listed this host
  *   left-cluster-N/           the files of an empty second cluster that this host has left
  *   members/MEMBER/           the data directory of one member
  *   members/MEMBER.deleted/   a member whose deletion has not finished
@@ -119,7 +120,7 @@ public final class HostDirectory implements AutoCloseable {
     public static Path leaveCluster(Path path, String name, Path cache) throws IOException {
         try (DataDirectory directory = DataDirectory.open(path)) {
             Path kept = Files.createTempDirectory(directory.path(), "left-cluster-");
-            for (String entry : List.of(MEMBERS, METADATA, "placement", "keep-members")) {
+            for (String entry : List.of(MEMBERS, METADATA, "placement", "keep-members", "second-cluster")) {
                 if (Files.exists(directory.resolve(entry)))
                     Files.move(directory.resolve(entry), kept.resolve(entry));
             }
