@@ -61,7 +61,8 @@ final class ConflictMarker {
     }
 
     private String removalAdvice() {
-        return ". If the other cluster has forgotten this node or no longer exists, remove the file "
+        return ". If the other cluster has forgotten this node or no longer exists, remove the file"
+                + " "
                 + file
                 + " to accept writes again";
     }

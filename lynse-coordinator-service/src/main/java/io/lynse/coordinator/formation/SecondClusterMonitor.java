@@ -1,6 +1,5 @@
 package io.lynse.coordinator.formation;
 
-import java.nio.file.Path;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.HostStatus;
@@ -18,6 +17,7 @@ import io.lynse.model.cluster.RaftRole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +46,8 @@ public final class SecondClusterMonitor implements AutoCloseable {
 
     private volatile boolean emptyAtClose;
 
-    public SecondClusterMonitor(HostImage self, MetadataAuthority authority, ShardClients shards, Path dataDirectory) {
+    public SecondClusterMonitor(
+            HostImage self, MetadataAuthority authority, ShardClients shards, Path dataDirectory) {
         this.conflict = new ConflictMarker(dataDirectory);
         this.self = self;
         this.authority = authority;

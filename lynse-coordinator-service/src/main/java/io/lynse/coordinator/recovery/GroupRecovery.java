@@ -56,6 +56,19 @@ record GroupRecovery(MetadataRecord.@Nullable PrimaryPromoted promotion, boolean
                 Collections.max(survivors.values().stream().map(MemberLog::committed).toList());
         Set<String> inSync =
                 group.activeMembers().stream().map(MemberImage::uri).collect(Collectors.toSet());
+        // If an intact member has every acknowledged write, a corrupt member's longer log adds
+        // none.
+        boolean preferIntact =
+                seen.equals(group.epoch())
+                        && inSync.stream()
+                                .map(survivors::get)
+                                .anyMatch(
+                                        log ->
+                                                log != null
+                                                        && log.isIntact()
+                                                        && log.last().compareTo(committed) >= 0
+                                                        && log.last().compareTo(group.floorLsn())
+                                                                >= 0);
         // A serving primary comes first, because the logs are read while it appends to them.
         Map.Entry<String, MemberLog> best =
                 Collections.max(
@@ -66,6 +79,8 @@ record GroupRecovery(MetadataRecord.@Nullable PrimaryPromoted promotion, boolean
                                                                 log.leads()
                                                                         && log.isIntact()
                                                                         && log.seen().equals(seen))
+                                                .thenComparing(
+                                                        log -> preferIntact && log.isIntact())
                                                 .thenComparing(
                                                         log -> log.last().compareTo(committed) >= 0)
                                                 .thenComparing(MemberLog::lastEpoch)

@@ -5,6 +5,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
+import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
@@ -64,6 +65,20 @@ record SurvivorPlan(
                 .reduce(known, (best, next) -> next.metaEpoch() > best.metaEpoch() ? next : best);
     }
 
+    /** Returns the URIs of a group's in-sync members on surviving hosts that did not respond. */
+    static List<String> unresponsiveMembers(
+            ShardGroupImage group, Map<String, HostFinding> findings) {
+        return group.activeMembers().stream()
+                .filter(MemberImage::bound)
+                .map(MemberImage::uri)
+                .filter(
+                        uri ->
+                                findings.get(uri.substring(0, uri.lastIndexOf('/')))
+                                                instanceof HostFinding.Survivor host
+                                        && !host.members().containsKey(uri))
+                .toList();
+    }
+
     /**
      * Makes the plan.
      *
@@ -106,6 +121,21 @@ record SurvivorPlan(
             Map<String, MemberLog> reports = reportsOf(group, survivors.values());
             GroupRecovery recovery = GroupRecovery.decide(group, topology.nextSerial(), reports);
             MetadataRecord.PrimaryPromoted promotion = recovery.promotion();
+            for (String member : unresponsiveMembers(group, findings)) {
+                String cause =
+                        "The in-sync member "
+                                + member
+                                + " does not respond, although its node is running. It may still be"
+                                + " replaying its log. Run the command again when the node has"
+                                + " logged 'member opened' for it.";
+                // Without a promotion, the member stays in its group.
+                if (promotion == null) notes.add(cause);
+                else
+                    refusals.add(
+                            cause
+                                    + " If the member never opens, stop that node and keep its"
+                                    + " data_dir, so that the node counts as lost.");
+            }
             if (promotion == null) {
                 notes.add(
                         ("Group %s: no member survives, so the group stays unavailable. Start a"

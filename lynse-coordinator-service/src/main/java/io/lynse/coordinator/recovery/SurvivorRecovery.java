@@ -30,6 +30,8 @@ public final class SurvivorRecovery {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration MEMBER_OPEN_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration BACKOFF = Duration.ofMillis(200);
 
     private final ShardClients clients;
@@ -50,11 +52,28 @@ public final class SurvivorRecovery {
 
     /**
      * Surveys the hosts of a cached image and of every newer image that they have. Changes nothing.
+     * Waits a bounded time for in-sync members that are still opening.
      *
      * @param cached an image with a topology
      * @param seeds the configured seeds, as HOST:PORT
      */
     public static SurvivorRecovery survey(
+            ClusterImage cached, List<String> seeds, ShardClients clients)
+            throws InterruptedException {
+        Deadline deadline = Deadline.after(MEMBER_OPEN_TIMEOUT);
+        while (true) {
+            SurvivorRecovery recovery = surveyOnce(cached, seeds, clients);
+            if (!recovery.hasUnresponsiveMembers() || deadline.passed()) return recovery;
+            Thread.sleep(SURVEY_INTERVAL);
+        }
+    }
+
+    private boolean hasUnresponsiveMembers() {
+        return base.groups().values().stream()
+                .anyMatch(group -> !SurvivorPlan.unresponsiveMembers(group, findings).isEmpty());
+    }
+
+    private static SurvivorRecovery surveyOnce(
             ClusterImage cached, List<String> seeds, ShardClients clients) {
         var findings = new HashMap<String, HostFinding>();
         ClusterImage base = cached;
@@ -115,12 +134,14 @@ public final class SurvivorRecovery {
     /**
      * Moves the survivors' old Raft groups aside, and forms the new group.
      *
+     * @param saved keeps the base image until the new group has it
      * @throws LynseException if a step fails; a new survey and recovery can follow
      */
-    public void execute() throws InterruptedException {
+    public void execute(SavedImage saved) throws InterruptedException {
         String voterUri = plan.voter();
         if (voterUri == null || !plan.refusals().isEmpty())
             throw new IllegalStateException("the recovery was refused");
+        saved.save(base);
         findings.forEach(
                 (uri, finding) -> {
                     if (finding instanceof HostFinding.Survivor survivor) {
@@ -154,6 +175,7 @@ public final class SurvivorRecovery {
                         new OwnerClient.ProposalId(proposer, 1),
                         plan.image(),
                         deadline.atMost(CALL_TIMEOUT));
+                saved.delete();
                 return;
             } catch (LynseException electing) {
                 if (deadline.passed()) throw electing;

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 class ConflictMarkerTest {
 
     @Test
-    void aConflictSurvivesARestartUntilTheFileIsRemoved(@TempDir Path directory) throws IOException {
+    void aConflictSurvivesARestartUntilTheFileIsRemoved(@TempDir Path directory)
+            throws IOException {
         Path file = directory.resolve("second-cluster");
         var first = new ConflictMarker(directory);
         assertThat(first.message()).isEmpty();

@@ -20,9 +20,11 @@ import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -199,6 +201,62 @@ class SurvivorPlanTest {
     }
 
     @Test
+    void refusesToDropAnInSyncMemberThatIsStillOpening() {
+        SurvivorPlan plan = plan(IMAGE, LOST, opening("b"), survivor("c", log("c", EPOCH, 9)));
+
+        assertThat(plan.refusals()).singleElement().asString().contains(member("b"));
+    }
+
+    @Test
+    void aMemberThatNeverOpensStaysInAGroupWithoutOtherSurvivors() {
+        SurvivorPlan plan = plan(IMAGE, LOST, opening("b"), LOST);
+
+        assertThat(plan.refusals()).isEmpty();
+        assertThat(plan.notes()).anyMatch(note -> note.contains(member("b")));
+        assertThat(members(plan)).contains(member("b"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "an uncommitted extra entry, 0, 9, b, 0",
+        "a committed extra entry, 0, 10, a, 1",
+        "an outdated in-sync set, 1, 9, a, 1"
+    })
+    void aCorruptMemberLeadsOnlyIfItMayHaveMoreAcknowledgedWrites(
+            String when, int laterEpochs, long committed, String primary, int losses) {
+        var corrupt =
+                new MemberLog(
+                        new NodeId("a"),
+                        false,
+                        new Epoch(EPOCH + laterEpochs),
+                        new Epoch(EPOCH),
+                        new Lsn(10),
+                        new Lsn(committed),
+                        DataIntegrity.CORRUPT,
+                        0);
+
+        SurvivorPlan plan =
+                plan(IMAGE, survivor("a", corrupt), survivor("b", log("b", EPOCH, 9)), LOST);
+
+        assertThat(members(plan).getFirst()).isEqualTo(member(primary));
+        assertThat(plan.losses()).hasSize(losses);
+    }
+
+    @Test
+    void aSecondAttemptStartsFromTheSavedImage(@TempDir Path directory) {
+        ClusterImage logged = IMAGE.apply(new MetadataRecord.DatabaseCreated("db"));
+        ClusterImage recovered = logged.recovered();
+        new SavedImage(directory).save(logged);
+
+        var saved = new SavedImage(directory);
+        assertThat(saved.newest(IMAGE).databases()).containsExactly("db");
+        assertThat(saved.newest(IMAGE).topology()).isEqualTo(logged.topology());
+        assertThat(saved.newest(recovered)).isSameAs(recovered);
+        saved.delete();
+        assertThat(saved.newest(IMAGE)).isSameAs(IMAGE);
+    }
+
+    @Test
     void aRaftLogCanBeNewerThanEveryCache() {
         ClusterImage logged = IMAGE.apply(new MetadataRecord.DatabaseCreated("db"));
 
@@ -218,6 +276,10 @@ class SurvivorPlanTest {
     private static HostFinding survivor(String name, MemberLog log) {
         return new HostFinding.Survivor(
                 owner(name, null, ""), null, IMAGE, Map.of(member(name), log));
+    }
+
+    private static HostFinding opening(String name) {
+        return new HostFinding.Survivor(owner(name, null, ""), null, IMAGE, Map.of());
     }
 
     private static HostFinding voter(String name, String voters, @Nullable ClusterImage logged) {

@@ -152,7 +152,10 @@ class ClusterNode {
     @Bean(initMethod = "start")
     @DependsOn("memberReconciler")
     SecondClusterMonitor secondClusterMonitor(
-            HostBootstrap.Result bootstrap, MetadataAuthority authority, ShardClients shards, ClusterNodeSettings node) {
+            HostBootstrap.Result bootstrap,
+            MetadataAuthority authority,
+            ShardClients shards,
+            ClusterNodeSettings node) {
         return new SecondClusterMonitor(bootstrap.self(), authority, shards, node.dataDir());
     }
 

@@ -2,6 +2,7 @@ package io.lynse.node.app;
 
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.recovery.SavedImage;
 import io.lynse.coordinator.recovery.SurvivorRecovery;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseException;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -104,14 +106,18 @@ final class NodeRecoverCommand implements Callable<Integer> {
         String key = shardApiKey == null || shardApiKey.isEmpty() ? serve.apiKey() : shardApiKey;
         try (ShardClients clients = ShardClients.overNetwork(ApiKeys.of(key).own(), serve.tls())) {
             ClusterImage cached = readCache();
-            return recover(cached.clusterId(), SurvivorRecovery.survey(cached, seeds, clients));
-        } catch (ConfigException unreadable) {
-            return fail(unreadable.getMessage());
+            var saved = new SavedImage(serve.dataDir());
+            SurvivorRecovery recovery =
+                    SurvivorRecovery.survey(saved.newest(cached), seeds, clients);
+            return recover(cached.clusterId(), recovery, saved);
+        } catch (ConfigException | UncheckedIOException fileError) {
+            return fail(fileError.getMessage());
         } catch (LynseException failed) {
             return fail(
                     "the recovery did not finish: "
                             + failed.error().message()
-                            + ". No data was deleted. Run the command again.");
+                            + ". No data was deleted. Run the command again on this node, which has"
+                            + " saved the newest metadata.");
         }
     }
 
@@ -129,7 +135,8 @@ final class NodeRecoverCommand implements Callable<Integer> {
                                                 + " coordinators, use --from-cache"));
     }
 
-    private int recover(String clusterId, SurvivorRecovery recovery) throws InterruptedException {
+    private int recover(String clusterId, SurvivorRecovery recovery, SavedImage saved)
+            throws InterruptedException {
         if (!recovery.refusals().isEmpty()) {
             recovery.findings().forEach(System.out::println);
             return fail(
@@ -158,7 +165,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
                             + (needsAcceptance ? " --accept-data-loss" : ""));
             return CommandLine.ExitCode.USAGE;
         }
-        recovery.execute();
+        recovery.execute(saved);
         System.out.println(
                 "The metadata of cluster "
                         + clusterId

@@ -120,7 +120,8 @@ public final class HostDirectory implements AutoCloseable {
     public static Path leaveCluster(Path path, String name, Path cache) throws IOException {
         try (DataDirectory directory = DataDirectory.open(path)) {
             Path kept = Files.createTempDirectory(directory.path(), "left-cluster-");
-            for (String entry : List.of(MEMBERS, METADATA, "placement", "keep-members", "second-cluster")) {
+            for (String entry :
+                    List.of(MEMBERS, METADATA, "placement", "keep-members", "second-cluster")) {
                 if (Files.exists(directory.resolve(entry)))
                     Files.move(directory.resolve(entry), kept.resolve(entry));
             }

@@ -1,6 +1,5 @@
 package io.lynse.storage.snapshot;
 
-import java.util.function.LongConsumer;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
 
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -92,7 +92,8 @@ public final class IncomingFiles implements AutoCloseable {
 
     /**
      * Prepares the staging directory for a manifest. Existing files that belong to the manifest are
-     * verified and kept. All others are deleted. {@link #bytesDone} advances during the verification.
+     * verified and kept. All others are deleted. {@link #bytesDone} advances during the
+     * verification.
      *
      * @throws UncheckedIOException on an I/O error
      */
@@ -270,12 +271,15 @@ public final class IncomingFiles implements AutoCloseable {
         }
     }
 
-    private PartialFile openPartial(int file, CheckpointFile expected, LongConsumer progress) throws IOException {
+    private PartialFile openPartial(int file, CheckpointFile expected, LongConsumer progress)
+            throws IOException {
         if (open != null && open.file == file) return open;
         closePart();
         Path part = partialPath(expected);
         FileChecksum checksum =
-                Files.exists(part) ? checksumOf(expected, part, progress) : new FileChecksum(expected);
+                Files.exists(part)
+                        ? checksumOf(expected, part, progress)
+                        : new FileChecksum(expected);
         open =
                 new PartialFile(
                         file,
@@ -302,14 +306,15 @@ public final class IncomingFiles implements AutoCloseable {
         return files().resolve(file.path() + "." + file.bytes() + "." + checksum + ".part");
     }
 
-    private static FileChecksum checksumOf(CheckpointFile file, Path found, LongConsumer progress) throws IOException {
+    private static FileChecksum checksumOf(CheckpointFile file, Path found, LongConsumer progress)
+            throws IOException {
         var checksum = new FileChecksum(file);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
         try (FileChannel in = FileChannel.open(found, StandardOpenOption.READ)) {
             while (in.read(buffer.clear(), checksum.bytes()) > 0) {
- checksum.add(buffer.flip());
- progress.accept(checksum.bytes());
-}
+                checksum.add(buffer.flip());
+                progress.accept(checksum.bytes());
+            }
         }
         return checksum;
     }
