@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides the {@link LogSettings} from the recorded ones and the nodes' files. In every method,
@@ -96,14 +97,30 @@ public final class LogSettingsPolicy {
                 .map(SettingsReport::retention)
                 .filter(Objects::nonNull)
                 .forEach(overridden::add);
-        // The file of a node that is down probably has a value that applied earlier.
+        // The file of a node that is down probably has a value that applied earlier. A longer one
+        // deletes nothing, and must take effect if all files agree on it later.
         if (!survey.isComplete(recorded)) {
-            overridden.addAll(before.overridden());
-            overridden.add(before.retention());
+            Stream.concat(before.overridden().stream(), Stream.of(before.retention()))
+                    .filter(earlier -> earlier.compareTo(retention) < 0)
+                    .forEach(overridden::add);
         }
         overridden.removeIf(retention::equals);
         return before.withOverride(retention, overridden)
                 .withCoordinatorCount(coordinatorCount(recorded, retention, survey));
+    }
+
+    /**
+     * Returns the settings of a standalone node that has restored events, or null if it needs none.
+     * A backup without settings has the default retention, which the node's file must not shorten.
+     *
+     * @param own the retention in the node's file, or null if the file sets none
+     */
+    public static @Nullable LogSettings afterRestore(
+            @Nullable LogSettings recorded, @Nullable Duration own) {
+        if (recorded != null) return recorded.restored();
+        if (own == null) return null;
+        return LogSettings.of(LogSettings.DEFAULT_RETENTION, LogSettings.DEFAULT_PARTITION_COUNT)
+                .restored();
     }
 
     private static LogSettings overrideShorterFiles(LogSettings restored, SettingsSurvey survey) {
@@ -141,13 +158,17 @@ public final class LogSettingsPolicy {
     /**
      * Coordinators are counted and not named, because a rolling update can replace their names.
      * Such an update starts an additional coordinator with the new value, which must not count. A
-     * second coordinator always counts, or its file would apply when the first one restarts.
+     * second coordinator always counts, however long it is down, or one file would apply after a
+     * restart.
      */
     private static int coordinatorCount(
             @Nullable LogSettings recorded, Duration retention, SettingsSurvey survey) {
         return switch (survey.registry()) {
             case PERMANENT -> 0;
-            case SETTLED -> survey.nodeCount(recorded);
+            case SETTLED ->
+                    Math.max(
+                            survey.nodes().size(),
+                            recorded == null ? 0 : Math.min(2, recorded.coordinatorCount()));
             case RUNNING_ONLY, UNCONFIRMED -> {
                 if (recorded == null) yield survey.nodes().size();
                 long unchanged =

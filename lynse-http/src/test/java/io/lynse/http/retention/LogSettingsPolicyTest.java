@@ -9,6 +9,8 @@ import static io.lynse.http.text.Quantities.duration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.Objects.requireNonNull;
+
 import io.lynse.model.LogSettings;
 
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,28 @@ class LogSettingsPolicyTest {
     }
 
     @Test
+    void aCommandDoesNotOverrideALongerValueThatNoNodeReports() {
+        LogSettings set =
+                LogSettingsPolicy.commanded(
+                        LogSettings.of(duration("7d"), 256), files("unset down"), duration("1d"));
+
+        assertThat(LogSettingsPolicy.change(set, files("unset unset"))).isEmpty();
+        assertThat(after(set, files("7d 7d")).retention()).isEqualTo(duration("7d"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1h, 7d", "30d, 30d"})
+    void aBackupWithoutSettingsKeepsAtLeastTheDefault(String own, String expected) {
+        LogSettings restored = requireNonNull(LogSettingsPolicy.afterRestore(null, duration(own)));
+
+        assertThat(LogSettingsPolicy.retentionForExpiry(restored, files(own)))
+                .contains(duration(expected));
+        assertThat(after(after(restored, files(own)), files(own)).retention())
+                .isEqualTo(duration(expected));
+        assertThat(LogSettingsPolicy.afterRestore(null, null)).isNull();
+    }
+
+    @Test
     void aLongerRetentionProtectsEventsWhileANodeIsDown() {
         assertThat(after(MONTH, files("90d 90d down"))).isEqualTo(MONTH);
         assertThat(LogSettingsPolicy.retentionForExpiry(MONTH, files("90d 90d down")))
@@ -128,12 +152,22 @@ class LogSettingsPolicyTest {
         LogSettings one = after(two, files("30d", SETTLED));
         LogSettings joined = after(one, files("30d 1d", RUNNING_ONLY));
 
-        for (LogSettings recorded : List.of(two, joined)) {
+        for (LogSettings recorded : List.of(two, one, joined)) {
             assertThat(LogSettingsPolicy.change(recorded, files("1d", RUNNING_ONLY))).isEmpty();
             assertThat(LogSettingsPolicy.change(recorded, files("1d", SETTLED))).isEmpty();
         }
         assertThat(after(two, files("90d", SETTLED)).retention()).isEqualTo(duration("90d"));
-        assertThat(after(one, files("1d", RUNNING_ONLY)).retention()).isEqualTo(duration("1d"));
+        assertThat(
+                        LogSettingsPolicy.commanded(one, files("1d", SETTLED), duration("1d"))
+                                .retention())
+                .isEqualTo(duration("1d"));
+    }
+
+    @Test
+    void aCoordinatorThatWasAlwaysAloneShortensTheRetention() {
+        LogSettings alone = after(MONTH, files("30d", SETTLED));
+
+        assertThat(after(alone, files("1d", RUNNING_ONLY)).retention()).isEqualTo(duration("1d"));
     }
 
     @Test

@@ -57,7 +57,8 @@ class ShardNodeStreams {
             StandaloneRestore restore,
             LogApiSettings logs) {
         return new LogSettingsService(
-                new StandaloneLogDeployment(membership, streams, backend, restore::summary),
+                new StandaloneLogDeployment(
+                        membership, streams, backend, restore::summary, logs.retention()),
                 "this node",
                 logs,
                 engine.storage().directory().resolve("retention.clock"));

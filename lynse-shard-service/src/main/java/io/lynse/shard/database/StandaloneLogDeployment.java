@@ -1,6 +1,7 @@
 package io.lynse.shard.database;
 
 import io.lynse.http.retention.LogDeployment;
+import io.lynse.http.retention.LogSettingsPolicy;
 import io.lynse.http.retention.SettingsReport;
 import io.lynse.http.retention.SettingsSurvey;
 import io.lynse.http.shards.RestoreSummary;
@@ -12,6 +13,7 @@ import io.lynse.shard.stream.ReplicaStreams;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,22 +27,27 @@ public final class StandaloneLogDeployment implements LogDeployment {
     private final ReplicaStreams streams;
     private final StandaloneLogBackend backend;
     private final Supplier<Optional<RestoreSummary>> restores;
+    private final @Nullable Duration ownRetention;
     private volatile boolean hasRecorded;
+    private volatile boolean restoredNoEvents;
 
     /**
      * Creates the deployment.
      *
      * @param restores describes the restore that this process has run
+     * @param ownRetention the retention in this node's configuration, or null if it sets none
      */
     public StandaloneLogDeployment(
             NodeMembership membership,
             ReplicaStreams streams,
             StandaloneLogBackend backend,
-            Supplier<Optional<RestoreSummary>> restores) {
+            Supplier<Optional<RestoreSummary>> restores,
+            @Nullable Duration ownRetention) {
         this.membership = membership;
         this.streams = streams;
         this.backend = backend;
         this.restores = restores;
+        this.ownRetention = ownRetention;
     }
 
     private boolean isStandalone() {
@@ -49,8 +56,18 @@ public final class StandaloneLogDeployment implements LogDeployment {
 
     @Override
     public @Nullable LogSettings recorded() {
-        LogSettings stored = isStandalone() ? streams.logSettings() : null;
-        return stored != null && !hasRecorded && restore().isPresent() ? stored.restored() : stored;
+        if (!isStandalone()) return null;
+        RestoreSummary restore = hasRecorded ? null : restore().orElse(null);
+        if (restore == null) return streams.logSettings();
+
+        // Ingest reads the settings first, so this check precedes the first new event.
+        boolean finished =
+                restore.groups().stream().allMatch(RestoreSummary.RestoredGroup::restored);
+        if (finished && !streams.hasStreams()) restoredNoEvents = true;
+        LogSettings stored = streams.logSettings();
+        return stored == null && restoredNoEvents
+                ? null
+                : LogSettingsPolicy.afterRestore(stored, ownRetention);
     }
 
     /** The partition count has no effect on a single shard, so it is not reported. */
