@@ -11,6 +11,7 @@ import picocli.CommandLine.ParseResult;
 
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,18 +121,30 @@ final class OptionSources implements IDefaultValueProvider {
     /**
      * Checks the environment.
      *
+     * @return a warning for each misspelled variable whose option is set by the file or a flag
      * @throws SettingsException if a variable is misspelled, or if a value refers to a missing one
      */
-    void checkVariables(ParseResult parsed) {
-        Variables.checkSpelling(
-                environment,
-                parsed.commandSpec().options().stream()
-                        .flatMap(option -> variables(option).stream())
-                        .toList());
+    List<String> checkVariables(ParseResult parsed) {
+        var known = new ArrayList<String>();
+        var supplied = new HashSet<String>();
+        for (OptionSpec option : parsed.commandSpec().options()) {
+            known.addAll(variables(option));
+            if (parsed.hasMatchedOption(option) || isInFile(option))
+                supplied.addAll(variables(option));
+        }
+        var values = new ArrayList<>(file.values().values());
+        values.addAll(parsed.expandedArgs());
+        List<String> warnings = Variables.checkSpelling(environment, known, supplied, values);
         unresolvedByFlag.forEach(
                 (flag, problem) -> {
                     if (!parsed.hasMatchedOption(flag)) throw new SettingsException(problem);
                 });
+        return warnings;
+    }
+
+    private boolean isInFile(OptionSpec option) {
+        return keys(option).stream()
+                .anyMatch(key -> !file.values().getOrDefault(key, "").isBlank());
     }
 
     List<String> warnings() {

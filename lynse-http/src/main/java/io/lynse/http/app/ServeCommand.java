@@ -35,14 +35,15 @@ public final class ServeCommand {
             ServeOptions options,
             List<String> args,
             Map<String, String> environment) {
-        return run(command, options, args, () -> OptionSources.of(args, environment));
+        return run(command, options, args, () -> OptionSources.of(args, environment), true);
     }
 
     /**
      * Runs a command whose {@code --config} file has its own format.
      *
      * @param reader gets the file, or null if there is none, and returns the values of options by
-     *     their names with underscores; it may throw {@link SettingsException}
+     *     their names with underscores; it may throw {@link SettingsException}. The reader also
+     *     prints the warnings about misspelled variables.
      * @return the exit code
      */
     public static int run(
@@ -59,14 +60,16 @@ public final class ServeCommand {
                         OptionSources.of(
                                 args,
                                 environment,
-                                path -> new ConfigFile(path, reader.apply(path), List.of())));
+                                path -> new ConfigFile(path, reader.apply(path), List.of())),
+                false);
     }
 
     private static int run(
             Object command,
             ServeOptions options,
             List<String> args,
-            Supplier<OptionSources> readSources) {
+            Supplier<OptionSources> readSources,
+            boolean warnsAboutVariables) {
         shortenDnsCaching();
         var line = new CommandLine(command).setHelpFactory(ServeCommand::help);
         line.getCommandSpec().version(ProductVersion.line());
@@ -76,7 +79,7 @@ public final class ServeCommand {
         } catch (SettingsException invalid) {
             return reportUsageError(line, invalid.getMessage());
         }
-        sources.warnings().forEach(warning -> line.getErr().println("lynse: warning: " + warning));
+        sources.warnings().forEach(warning -> warn(line, warning));
         line.setDefaultValueProvider(sources);
         line.setParameterExceptionHandler(
                 (rejected, _) ->
@@ -90,7 +93,8 @@ public final class ServeCommand {
                     }
                     try {
                         sources.checkKeys(line.getCommandSpec().options());
-                        sources.checkVariables(parsed);
+                        List<String> warnings = sources.checkVariables(parsed);
+                        if (warnsAboutVariables) warnings.forEach(warning -> warn(line, warning));
                         options.check();
                     } catch (SettingsException invalid) {
                         throw new ParameterException(line, invalid.getMessage());
@@ -138,6 +142,10 @@ public final class ServeCommand {
                 };
             }
         };
+    }
+
+    private static void warn(CommandLine line, String warning) {
+        line.getErr().println("lynse: warning: " + warning);
     }
 
     private static int reportUsageError(CommandLine line, String message) {

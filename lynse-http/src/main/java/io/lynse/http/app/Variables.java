@@ -2,11 +2,15 @@ package io.lynse.http.app;
 
 import io.lynse.http.text.Spelling;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds mistakes in the names and the use of environment variables. */
 public final class Variables {
@@ -39,6 +43,9 @@ public final class Variables {
     /** The references that picocli replaces, and for which it has no default. */
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{(?:env:|sys:)?([\\w.]+)}");
 
+    /** The start of any reference that picocli replaces, with or without a default. */
+    private static final Pattern REFERENCE_START = Pattern.compile("\\$\\{(?:env:)?(\\w+)");
+
     /** The references of shells, Kubernetes and template engines, which nothing replaces here. */
     private static final Pattern FOREIGN_REFERENCE =
             Pattern.compile("\\$[A-Z_][A-Z0-9_]*|\\$\\(\\w+\\)|\\$\\{\\w+:?[?=][^}]*}|\\{\\{.*}}");
@@ -55,27 +62,46 @@ public final class Variables {
 
     /**
      * Rejects a variable that is probably a misspelling. Other programs share the environment, so a
-     * similar name is accepted if the known variable is set too.
+     * similar name is accepted if the known variable is set too, or if a value refers to it.
      *
      * @param known the variables that the caller reads
+     * @param supplied the known variables whose setting has a value from a file or a flag
+     * @param values the values of the file and the command line
+     * @return a warning for each misspelling of a supplied variable
      * @throws SettingsException naming both spellings, but no value
      */
-    public static void checkSpelling(Map<String, String> environment, Collection<String> known) {
+    public static List<String> checkSpelling(
+            Map<String, String> environment,
+            Collection<String> known,
+            Collection<String> supplied,
+            Collection<String> values) {
+        Set<String> referenced =
+                values.stream()
+                        .flatMap(value -> REFERENCE_START.matcher(value).results())
+                        .map(reference -> reference.group(1))
+                        .collect(Collectors.toSet());
+        var warnings = new ArrayList<String>();
         for (var variable : new TreeMap<>(environment).entrySet()) {
             String name = variable.getKey();
             if (known.contains(name)
+                    || referenced.contains(name)
                     || variable.getValue().isBlank()
                     || isServiceLink(name, variable.getValue())) {
                 continue;
             }
             for (String intended : known) {
                 if (environment.getOrDefault(intended, "").isBlank() && resembles(name, intended)) {
-                    throw new SettingsException(
-                            "unknown environment variable %s (did you mean %s?); rename or unset it"
-                                    .formatted(name, intended));
+                    String problem =
+                            "unknown environment variable %s (did you mean %s?)"
+                                    .formatted(name, intended);
+                    if (!supplied.contains(intended)) {
+                        throw new SettingsException(problem + "; rename or unset it");
+                    }
+                    warnings.add(problem + " is ignored");
                 }
             }
         }
+        return warnings;
     }
 
     private static boolean resembles(String name, String known) {

@@ -327,6 +327,26 @@ class ServeCommandTest {
     }
 
     @Test
+    void onlyWarnsAboutANearMissIfAFlagOrTheFileHasTheSetting() throws IOException {
+        var days = Map.of("LYNSE_RETENTION_DAYS", "30");
+        Path file = Files.writeString(directory.resolve("a.ini"), "retention = 30d");
+        for (String flag : List.of("--retention=30d", "--config=" + file)) {
+            Run run = run(List.of(flag), days);
+            assertThat(run.code()).isZero();
+            assertThat(run.error()).contains("warning", "LYNSE_RETENTION_DAYS");
+        }
+        assertThat(run(List.of("--port=1"), days).code()).isEqualTo(2);
+    }
+
+    @Test
+    void acceptsAVariableThatTheFileRefersTo() throws IOException {
+        Path file = Files.writeString(directory.resolve("a.ini"), "api_key = ${LYNSE_API_TOKEN}");
+        Run run = run(List.of("--config=" + file), Map.of("LYNSE_API_TOKEN", "hunter2"));
+        assertThat(run.code()).isZero();
+        assertThat(run.error()).isEmpty();
+    }
+
+    @Test
     void ignoresTheVariablesOfAKubernetesService() {
         var injected =
                 Map.of("LYNSE_PORT", "tcp://10.0.0.1:7637", "LYNSE_SERVICE_HOST", "10.0.0.1");

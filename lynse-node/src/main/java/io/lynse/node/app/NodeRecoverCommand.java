@@ -94,7 +94,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
                 args,
                 environment,
                 file -> {
-                    NodeConfig config = NodeConfig.read(file, environment, home);
+                    NodeConfig config = NodeConfig.read(file, args, environment, home);
                     var cluster = config.cluster();
                     if (cluster != null) command.seeds = cluster.seeds();
                     return config.flagDefaults();

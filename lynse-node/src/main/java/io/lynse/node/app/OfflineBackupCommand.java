@@ -97,7 +97,7 @@ final class OfflineBackupCommand implements Callable<Integer> {
                 command.serve,
                 args,
                 environment,
-                file -> NodeConfig.read(file, environment, home).flagDefaults());
+                file -> NodeConfig.read(file, args, environment, home).flagDefaults());
     }
 
     /**

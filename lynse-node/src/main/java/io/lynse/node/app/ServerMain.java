@@ -93,12 +93,17 @@ public final class ServerMain implements Callable<Integer> {
         }
         var main = new ServerMain();
         return ServeCommand.run(
-                main, main.serve, args, environment, file -> main.readConfig(file, environment));
+                main,
+                main.serve,
+                args,
+                environment,
+                file -> main.readConfig(file, args, environment));
     }
 
-    private Map<String, String> readConfig(@Nullable Path file, Map<String, String> environment) {
+    private Map<String, String> readConfig(
+            @Nullable Path file, List<String> args, Map<String, String> environment) {
         Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
-        NodeConfig config = NodeConfig.read(file, environment, home);
+        NodeConfig config = NodeConfig.read(file, args, environment, home);
         config.warnings().forEach(ServerMain::warn);
         cluster = config.cluster();
         protections = config.protections();

@@ -69,27 +69,40 @@ public record NodeConfig(
         warnings = List.copyOf(warnings);
     }
 
+    /** Reads the configuration of a command without flags. */
+    public static NodeConfig read(@Nullable Path file, Map<String, String> environment, Path home) {
+        return read(file, List.of(), environment, home);
+    }
+
     /**
      * Reads the configuration.
      *
      * @param file the YAML file, or null if there is none
+     * @param args the command line, whose flags can supply a setting
      * @param home the directory that {@code ~} stands for in {@code data_dir} and {@code
      *     snapshot_root}
      * @throws SettingsException if the file cannot be read, a name is misspelled or a value is
      *     invalid
      */
-    public static NodeConfig read(@Nullable Path file, Map<String, String> environment, Path home) {
-        if (file == null) return parse("configuration", "", environment, home);
+    public static NodeConfig read(
+            @Nullable Path file, List<String> args, Map<String, String> environment, Path home) {
+        if (file == null) return parse("configuration", "", args, environment, home);
         try {
-            return parse(file.toString(), TextFile.read(file), environment, home);
+            return parse(file.toString(), TextFile.read(file), args, environment, home);
         } catch (TextFile.UnreadableException unreadable) {
             throw new SettingsException("config file " + unreadable.getMessage());
         }
     }
 
-    static NodeConfig parse(String name, String yaml, Map<String, String> environment, Path home) {
+    static NodeConfig parse(
+            String name,
+            String yaml,
+            List<String> args,
+            Map<String, String> environment,
+            Path home) {
         YamlFile file = YamlFile.parse(name, yaml);
-        checkVariableNames(environment);
+        var warnings = new ArrayList<>(file.warnings());
+        warnings.addAll(checkVariableNames(file, args, environment));
         Map<ConfigKey, String> values = validatedValues(file, environment);
 
         var flags = new HashMap<String, String>();
@@ -108,7 +121,6 @@ public record NodeConfig(
                 file.has("cluster")
                         || values.keySet().stream()
                                 .anyMatch(key -> key.path.startsWith("cluster."));
-        var warnings = new ArrayList<>(file.warnings());
         for (String variable : ConfigKey.API_KEY.variables()) {
             if (environment.getOrDefault(variable, "unset").isBlank()) {
                 warnings.add("environment variable " + variable + " is empty and is ignored");
@@ -121,14 +133,25 @@ public record NodeConfig(
                 warnings);
     }
 
-    private static void checkVariableNames(Map<String, String> environment) {
+    private static List<String> checkVariableNames(
+            YamlFile file, List<String> args, Map<String, String> environment) {
         var others = new HashMap<>(environment);
         LynxDbKeys.PATHS.forEach(path -> others.remove(LynxDbKeys.variable(path)));
-        Variables.checkSpelling(
-                others,
-                Arrays.stream(ConfigKey.values())
-                        .flatMap(key -> key.variables().stream())
-                        .toList());
+        var known = new ArrayList<String>();
+        var supplied = new ArrayList<String>();
+        var values = new ArrayList<>(args);
+        for (ConfigKey key : ConfigKey.values()) {
+            known.addAll(key.variables());
+            Entry entry = file.entries().get(key);
+            if (entry != null) values.add(entry.text());
+            String flag = flagOf(key.path);
+            if ((entry != null && !entry.text().isEmpty())
+                    || args.stream()
+                            .anyMatch(arg -> arg.equals(flag) || arg.startsWith(flag + "="))) {
+                supplied.addAll(key.variables());
+            }
+        }
+        return Variables.checkSpelling(others, known, supplied, values);
     }
 
     private static List<Protection.Request> protections(
@@ -189,8 +212,12 @@ public record NodeConfig(
     public static Optional<String> keyOfFlag(String flag) {
         return Arrays.stream(ConfigKey.values())
                 .map(key -> key.path)
-                .filter(path -> flag.equals("--" + path.replaceAll("[._]", "-")))
+                .filter(path -> flag.equals(flagOf(path)))
                 .findFirst();
+    }
+
+    private static String flagOf(String path) {
+        return "--" + path.replaceAll("[._]", "-");
     }
 
     private static String expandHome(String path, Path home) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -183,14 +184,39 @@ class ConfigMistakesTest {
         assertThat(parse("", Map.of(name, value))).isEqualTo(parse("", Map.of()));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"api_key: ${LYNSE_API_TOKEN}", "shard_api_key: ${env:LYNSE_API_TOKEN:-k}"})
+    void variableThatTheFileRefersToIsKnown(String yaml) {
+        assertThat(parse(yaml, Map.of("LYNSE_API_TOKEN", "hunter2")).warnings()).isEmpty();
+    }
+
+    @Test
+    void nearMissIsAWarningIfTheFileOrAFlagHasTheSetting() {
+        var days = Map.of("LYNSE_RETENTION_DAYS", "30");
+        for (NodeConfig config :
+                List.of(
+                        parse("retention: 30d", days),
+                        parse("", days, "--retention", "30d"),
+                        parse("", days, "--retention=30d"))) {
+            assertThat(config.warnings()).singleElement(STRING).contains("LYNSE_RETENTION_DAYS");
+        }
+        assertThatThrownBy(() -> parse("api_key:", Map.of("LYNSE_APIKEY", "k"), "--retention=30d"))
+                .isInstanceOf(SettingsException.class);
+    }
+
     @Test
     void variableFillsAnEmptyKey() {
         assertThat(parse("retention:", Map.of("LYNSE_RETENTION", "30d")).flagDefaults())
                 .containsEntry("retention", "30d");
     }
 
-    private static NodeConfig parse(String yaml, Map<String, String> environment) {
+    private static NodeConfig parse(String yaml, Map<String, String> environment, String... args) {
         return NodeConfig.parse(
-                "config.yaml", yaml.replace('~', '\n'), environment, Path.of("/home/ann"));
+                "config.yaml",
+                yaml.replace('~', '\n'),
+                List.of(args),
+                environment,
+                Path.of("/home/ann"));
     }
 }

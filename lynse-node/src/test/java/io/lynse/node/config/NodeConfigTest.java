@@ -246,6 +246,6 @@ class NodeConfigTest {
     }
 
     private static NodeConfig parse(String yaml, Map<String, String> environment) {
-        return NodeConfig.parse("config.yaml", yaml, environment, HOME);
+        return NodeConfig.parse("config.yaml", yaml, List.of(), environment, HOME);
     }
 }
