@@ -13,7 +13,7 @@ import io.lynse.coordinator.stream.ClusterLogDeployment;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.retention.LogSettingsService;
 import io.lynse.http.retention.RetentionController;
-import io.lynse.http.shards.RetentionLoop;
+import io.lynse.http.retention.RetentionLoop;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamSizes;
 

@@ -11,7 +11,7 @@ import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.backend.LogBackend;
-import io.lynse.http.shards.RetentionLoop;
+import io.lynse.http.retention.RetentionLoop;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;

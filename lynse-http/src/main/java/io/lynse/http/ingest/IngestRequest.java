@@ -6,7 +6,7 @@ import io.lynse.http.backend.LogBackend;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
-import io.lynse.http.retention.ActiveLogSettings;
+import io.lynse.http.logs.ActiveLogSettings;
 import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;

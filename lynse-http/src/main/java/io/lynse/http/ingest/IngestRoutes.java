@@ -1,8 +1,8 @@
 package io.lynse.http.ingest;
 
 import io.lynse.http.backend.LogBackend;
+import io.lynse.http.logs.ActiveLogSettings;
 import io.lynse.http.logs.LogApiSettings;
-import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.http.route.RouteContext;
 import io.micrometer.core.instrument.MeterRegistry;
 

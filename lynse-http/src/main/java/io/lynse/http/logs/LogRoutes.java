@@ -1,7 +1,6 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.backend.LogBackend;
-import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.http.route.RouteContext;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.execution.DistributedQueries;

@@ -1,7 +1,6 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.limit.BodyFilter;
-import io.lynse.http.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
 import io.lynse.model.ProductVersion;
 import io.lynse.query.api.LogQueries;

@@ -1,6 +1,7 @@
 package io.lynse.http.retention;
 
 import io.lynse.error.LynseException;
+import io.lynse.http.logs.ActiveLogSettings;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.shards.RestoreSummary;
 import io.lynse.model.Deadline;

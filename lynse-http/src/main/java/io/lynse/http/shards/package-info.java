@@ -1,6 +1,6 @@
 /**
- * Periodic and status operations on all shard groups, which a standalone node and a coordinator
- * share: retention, and the distribution of the events.
+ * Status operations on all shard groups, which a standalone node and a coordinator share, such as
+ * the distribution of the events.
  */
 @NullMarked
 package io.lynse.http.shards;

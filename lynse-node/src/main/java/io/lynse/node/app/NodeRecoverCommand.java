@@ -72,11 +72,9 @@ final class NodeRecoverCommand implements Callable<Integer> {
     private List<String> seeds = List.of();
 
     /** Only the command line counts, because a restore may have left the variable set. */
-    private final boolean acceptDataLoss;
+    private boolean acceptDataLoss;
 
-    private NodeRecoverCommand(boolean acceptDataLoss) {
-        this.acceptDataLoss = acceptDataLoss;
-    }
+    private NodeRecoverCommand() {}
 
     /**
      * Runs the command with the arguments after {@code metadata recover}, and returns the exit
@@ -86,7 +84,8 @@ final class NodeRecoverCommand implements Callable<Integer> {
         // Without Spring's setup, every library would log at the debug level.
         LoggingSystem.get(NodeRecoverCommand.class.getClassLoader())
                 .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
-        var command = new NodeRecoverCommand(args.contains(ACCEPT_DATA_LOSS));
+        var command = new NodeRecoverCommand();
+        command.acceptDataLoss = args.contains(ACCEPT_DATA_LOSS);
         Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
         return ServeCommand.run(
                 command,

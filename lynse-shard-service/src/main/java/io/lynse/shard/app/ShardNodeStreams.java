@@ -4,7 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.retention.LogSettingsService;
 import io.lynse.http.retention.RetentionController;
-import io.lynse.http.shards.RetentionLoop;
+import io.lynse.http.retention.RetentionLoop;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamSizes;
 import io.lynse.shard.database.StandaloneLogBackend;

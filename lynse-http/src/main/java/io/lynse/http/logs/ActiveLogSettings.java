@@ -1,7 +1,8 @@
-package io.lynse.http.retention;
+package io.lynse.http.logs;
 
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.model.LogSettings;
+
+import java.util.Objects;
 
 /** The settings and the time that log requests use on this node. Thread-safe. */
 public interface ActiveLogSettings {
@@ -15,8 +16,11 @@ public interface ActiveLogSettings {
 
     /** Returns this process's own settings and clock, for a service that records none. */
     static ActiveLogSettings of(LogApiSettings own) {
-        var report = new SettingsReport("", own.retention(), own.partitionCount(), 0, null);
-        LogSettings settings = LogSettingsPolicy.current(null, SettingsSurvey.of(report));
+        LogSettings settings =
+                LogSettings.of(
+                        Objects.requireNonNullElse(own.retention(), LogSettings.DEFAULT_RETENTION),
+                        Objects.requireNonNullElse(
+                                own.partitionCount(), LogSettings.DEFAULT_PARTITION_COUNT));
         return new ActiveLogSettings() {
             @Override
             public LogSettings current() {

@@ -1,10 +1,11 @@
-package io.lynse.http.shards;
+package io.lynse.http.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.shards.StreamSizes;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.source.StreamSummary;

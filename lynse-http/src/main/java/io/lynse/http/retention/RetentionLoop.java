@@ -1,7 +1,7 @@
-package io.lynse.http.shards;
+package io.lynse.http.retention;
 
 import io.lynse.error.LynseException;
-import io.lynse.http.retention.LogSettingsService;
+import io.lynse.http.shards.StreamSizes;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
