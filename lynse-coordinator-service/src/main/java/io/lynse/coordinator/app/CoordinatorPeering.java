@@ -16,6 +16,7 @@ import io.lynse.http.retention.LogSettingsService;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.LeaseImage;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -65,8 +66,10 @@ class CoordinatorPeering {
 
     @Bean
     PeerController peerController(
-            MonitorScheduler heartbeat, CoordinatorKeys keys, LogSettingsService logSettings) {
-        return new PeerController(heartbeat, keys, logSettings);
+            MonitorScheduler heartbeat,
+            CoordinatorKeys keys,
+            ObjectProvider<LogSettingsService> logSettings) {
+        return new PeerController(heartbeat, keys, () -> logSettings.getObject().report());
     }
 
     /**

@@ -7,7 +7,7 @@ import io.lynse.coordinator.peer.PeerJson;
 import io.lynse.coordinator.peer.SettingsReportJson;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.retention.LogSettingsService;
+import io.lynse.http.retention.SettingsReport;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -17,6 +17,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /**
  * Receives messages from other coordinators. Responds with 204 and processes each message
@@ -30,10 +31,10 @@ final class PeerController {
 
     private final MonitorScheduler monitors;
     private final CoordinatorKeys keys;
-    private final LogSettingsService logSettings;
+    private final Supplier<SettingsReport> logSettings;
 
     PeerController(
-            MonitorScheduler monitors, CoordinatorKeys keys, LogSettingsService logSettings) {
+            MonitorScheduler monitors, CoordinatorKeys keys, Supplier<SettingsReport> logSettings) {
         this.monitors = monitors;
         this.keys = keys;
         this.logSettings = logSettings;
@@ -55,7 +56,7 @@ final class PeerController {
     void report(HttpServletRequest request, HttpServletResponse response) throws IOException {
         authenticate(request);
         response.setContentType("application/json");
-        response.getOutputStream().write(SettingsReportJson.encode(logSettings.report()));
+        response.getOutputStream().write(SettingsReportJson.encode(logSettings.get()));
     }
 
     private void authenticate(HttpServletRequest request) {
