@@ -290,7 +290,7 @@ class OwnersAuthorityIT {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("a.json is corrupt (line 1")
                 .hasMessageContaining("a cluster existed")
-                .hasMessageContaining("delete the file");
+                .hasMessageContaining("move the file away");
         Files.delete(directory.resolve("a.json"));
         assertThat(coordinator("a", nodes).image().databases()).isEmpty();
     }
