@@ -1,9 +1,7 @@
 package io.lynse.cli;
 
 import io.lynse.cli.client.HttpStatusException;
-import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TerminalText;
-import io.lynse.cli.client.TrustOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +11,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.PrintWriter;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 
@@ -45,33 +41,7 @@ final class BackupCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(
-            names = "--url",
-            scope = ScopeType.INHERIT,
-            paramLabel = "URL",
-            description =
-                    "the URL of a standalone node, a coordinator or an equal node; default"
-                            + " ${DEFAULT-VALUE}")
-    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
-    private URI url;
-
-    @Option(
-            names = "--api-key",
-            scope = ScopeType.INHERIT,
-            paramLabel = "KEY",
-            defaultValue = "${env:LYNSE_API_KEY}",
-            description = "the server's API key, if required (LYNSE_API_KEY)")
-    private @Nullable String apiKey;
-
-    @Mixin private final TrustOptions trust = new TrustOptions();
-
-    @Option(
-            names = {"-h", "--help"},
-            scope = ScopeType.INHERIT,
-            usageHelp = true,
-            description = "show this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
+    @Mixin private final AdminOptions server = new AdminOptions();
 
     @Override
     public void run() {
@@ -116,9 +86,7 @@ final class BackupCommand implements Runnable {
 
     /** Starts a job, prints its progress to standard error, and then prints its report. */
     private int runJob(String command, Map<String, ?> body) {
-        try (var client =
-                new LynseClient(
-                        url, apiKey, CALL_TIMEOUT, trust.context(spec.commandLine(), url))) {
+        try (var client = server.connect(spec.commandLine(), CALL_TIMEOUT)) {
             JsonNode job = client.call("/cluster/backup/" + command, body);
             String shown = "";
             while (job.path("state").asString().equals("running")) {

@@ -2,22 +2,17 @@ package io.lynse.cli;
 
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TerminalText;
-import io.lynse.cli.client.TrustOptions;
-
-import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.PrintWriter;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 
@@ -31,33 +26,7 @@ final class RetentionCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(
-            names = "--url",
-            scope = ScopeType.INHERIT,
-            paramLabel = "URL",
-            description =
-                    "the URL of a standalone node, a coordinator or an equal node; default"
-                            + " ${DEFAULT-VALUE}")
-    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
-    private URI url;
-
-    @Option(
-            names = "--api-key",
-            scope = ScopeType.INHERIT,
-            paramLabel = "KEY",
-            defaultValue = "${env:LYNSE_API_KEY}",
-            description = "the server's API key, if required (LYNSE_API_KEY)")
-    private @Nullable String apiKey;
-
-    @Mixin private final TrustOptions trust = new TrustOptions();
-
-    @Option(
-            names = {"-h", "--help"},
-            scope = ScopeType.INHERIT,
-            usageHelp = true,
-            description = "show this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
+    @Mixin private final AdminOptions server = new AdminOptions();
 
     @Override
     public void run() {
@@ -74,7 +43,7 @@ final class RetentionCommand implements Runnable {
         }
         if (data.isMissingNode())
             throw new CommandFailedException(
-                    url + " does not report its retention; upgrade that node");
+                    server.url() + " does not report its retention; upgrade that node");
         print("Retention: " + data.path("retention").asString());
         print("Partition count: " + data.path("partition_count").asString());
         for (JsonNode node : data.path("nodes")) {
@@ -153,7 +122,7 @@ final class RetentionCommand implements Runnable {
     }
 
     private LynseClient connect() {
-        return new LynseClient(url, apiKey, CALL_TIMEOUT, trust.context(spec.commandLine(), url));
+        return server.connect(spec.commandLine(), CALL_TIMEOUT);
     }
 
     private void print(String line) {
