@@ -136,10 +136,12 @@ final class NodeLinker {
         return nodes;
     }
 
-    /** Tests the first neighbor, which was the nearest when the node's list was chosen. */
+    /** Tests every neighbor, because a link that was appended later can be the shortest. */
     private boolean resolvesNeighbors(NodeScorer scorer, int node) throws IOException {
-        int[] neighbors = links.neighbors(0, node);
-        return neighbors.length == 0 || scorer.resolves(scorer.distance(neighbors[0]));
+        for (int neighbor : links.neighbors(0, node)) {
+            if (!scorer.resolves(scorer.distance(neighbor))) return false;
+        }
+        return true;
     }
 
     private boolean resolvesResults(NodeScorer scorer) {

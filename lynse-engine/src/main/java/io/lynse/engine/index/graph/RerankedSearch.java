@@ -63,7 +63,12 @@ final class RerankedSearch {
         if (!traversal.searchAll(codes, beam, accepted, visitLimit)) return false;
         float meanError = rerank(k);
         int found = traversal.resultCount();
-        if (found < RERANKED_MIN || spread(found / 2) > SPREAD_MIN * meanError) return true;
+        if (found < RERANKED_MIN) return true;
+        // The beam can hold a few nodes of a tight cluster, and otherwise nodes of a distant one.
+        // Its spread is then large, so the nearest nodes are tested separately.
+        float nearestSpread =
+                BeamSearch.distance(results[RERANKED_MIN - 1]) - BeamSearch.distance(results[0]);
+        if (spread(found / 2) > SPREAD_MIN * meanError && nearestSpread >= meanError) return true;
         if (!traversal.searchAll(vectors, beam, accepted, visitLimit)) return false;
         resultCount = traversal.resultCount();
         results = ArrayUtil.grow(results, resultCount);
