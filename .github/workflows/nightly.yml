@@ -17,7 +17,7 @@ jobs:
       fail-fast: false
       matrix:
         areas:
-          - simulation
+          - simulation crashes
           - e2e
           - python-client shippers openapi large-bodies
           - long large-demo

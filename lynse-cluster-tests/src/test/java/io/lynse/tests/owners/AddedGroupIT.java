@@ -14,6 +14,7 @@ import io.lynse.tests.inprocess.ShardNodes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Adds a second shard group to a cluster, and changes the schema while that group is down. */
+@Tag("long") // takes minutes
 class AddedGroupIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -12,6 +12,7 @@ import io.lynse.tests.streams.NumberedEvents;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class HttpFallbackIT {
 
     @ParameterizedTest
     @EnumSource(FailureMode.class)
+    @Tag("long") // takes minutes
     void requestsFallBackToHttpAndReturnToGrpc(FailureMode mode) throws Exception {
         rows = Map.of("database_name", "db", "collection_name", mode.name());
         await().atMost(TIMEOUT)

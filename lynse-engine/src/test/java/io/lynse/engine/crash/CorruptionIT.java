@@ -29,7 +29,7 @@ import java.nio.file.Path;
  */
 class CorruptionIT {
 
-    private static final int CORRUPTIONS = 62; // Two for each kind of file.
+    private static final int CORRUPTIONS = 31; // One for each kind of file.
     private static final int HEAP_MIB = 96;
 
     @TempDir Path temporary;

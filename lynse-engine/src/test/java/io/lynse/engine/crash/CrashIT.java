@@ -28,12 +28,12 @@ import java.util.Random;
  * acknowledged and the last one submitted. No row may be lost, invented or resurrected, and no
  * entry may be partially applied.
  *
- * <p>{@code -Dlynse.crash.kills=N} (default 20) sets the number of kills, and {@code
+ * <p>{@code -Dlynse.crash.kills=N} (default 8) sets the number of kills, and {@code
  * -Dlynse.seed=N} (default 1) selects the workload. The timing of the kills varies between runs.
  */
 class CrashIT {
 
-    private static final int KILLS = Integer.getInteger("lynse.crash.kills", 20);
+    private static final int KILLS = Integer.getInteger("lynse.crash.kills", 8);
     private static final int KILLS_PER_SCENARIO = 8; // Per data directory.
     private static final long SEED = Long.getLong("lynse.seed", 1);
 

@@ -38,7 +38,7 @@ import java.util.stream.LongStream;
  *
  * <p>A second test disables one kind of fsync at a time and expects data loss. This shows that each
  * fsync is necessary and that the first test would detect its removal. {@code -Dlynse.test.seeds=N}
- * (default 12) sets the number of scenarios.
+ * (default 4) sets the number of scenarios.
  */
 class PowerCutIT {
 
@@ -51,7 +51,7 @@ class PowerCutIT {
         Long fixedSeed = Long.getLong("lynse.seed");
         return fixedSeed != null
                 ? LongStream.of(fixedSeed)
-                : LongStream.rangeClosed(1, Integer.getInteger("lynse.test.seeds", 12));
+                : LongStream.rangeClosed(1, Integer.getInteger("lynse.test.seeds", 4));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -10,6 +10,7 @@ import io.lynse.testkit.process.LynseProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import java.util.concurrent.Future;
  * scaled-down version of a 512 MB request to a 512 MB heap. Every request must succeed or be
  * rejected with 413 or 429, and the node must keep running.
  */
+@Tag("long") // takes minutes
 class SmallHeapIT {
 
     private static final int DIMENSION = 1024;
