@@ -28,8 +28,8 @@ import java.util.Random;
  * acknowledged and the last one submitted. No row may be lost, invented or resurrected, and no
  * entry may be partially applied.
  *
- * <p>{@code -Dlynse.crash.kills=N} (default 8) sets the number of kills, and {@code
- * -Dlynse.seed=N} (default 1) selects the workload. The timing of the kills varies between runs.
+ * <p>{@code -Dlynse.crash.kills=N} (default 8) sets the number of kills, and {@code -Dlynse.seed=N}
+ * (default 1) selects the workload. The timing of the kills varies between runs.
  */
 class CrashIT {
 
