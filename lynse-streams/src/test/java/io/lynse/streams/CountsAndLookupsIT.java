@@ -146,7 +146,16 @@ class CountsAndLookupsIT {
                                                     && scope.matches(each.stream))
                             .toList();
             String word = events.get(random.nextInt(events.size())).id.substring(random.nextInt(3));
+            String id = events.get(random.nextInt(events.size())).id;
             Map.of(
+                            "search id=\"" + id + "\" | stats count by host",
+                            countBy(
+                                    visible.stream().filter(each -> each.id.equals(id)),
+                                    Event::host),
+                            "search id=\"" + id + "\" | table host | eval count=1",
+                            countBy(
+                                    visible.stream().filter(each -> each.id.equals(id)),
+                                    Event::host),
                             "stats count by host",
                             countBy(visible.stream(), Event::host),
                             "stats count by index",

@@ -129,7 +129,8 @@ final class AggregateScan {
 
     private void addChunk(StreamChunk source, ChunkAggregator aggregator) {
         EventChunk chunk = source.chunk();
-        if (range.contains(chunk) && aggregator.tryAddUnread(source.stream(), chunk)) {
+        if (range.contains(chunk)
+                && (selection.rulesOut(chunk) || aggregator.tryAddUnread(source.stream(), chunk))) {
             scanned.addAndGet(chunk.size());
             return;
         }

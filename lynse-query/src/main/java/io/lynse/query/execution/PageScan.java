@@ -113,6 +113,10 @@ final class PageScan {
             if (counts) matches.addAndGet(chunk.size());
             return;
         }
+        if (range.contains(chunk) && selection.rulesOut(chunk)) {
+            if (after == null) scanned.addAndGet(chunk.size());
+            return;
+        }
         try (ChunkReader reader = chunk.open()) {
             read(source, reader, collects, counts);
         }

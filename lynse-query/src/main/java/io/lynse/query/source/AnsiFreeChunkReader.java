@@ -48,7 +48,8 @@ public final class AnsiFreeChunkReader implements ChunkReader {
         return colouredRows;
     }
 
-    private boolean isStoredCorrectly(String field) {
+    /** Returns whether this reader presents the stored values of the field unchanged. */
+    public boolean isStoredCorrectly(String field) {
         return stored.isUncolouredInEveryRow(field) || colouredRows().isEmpty();
     }
 

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A few thousand events of one stream, in the order of their sequence numbers. The chunk itself is
- * a small, immutable description, and its methods other than {@link #open} read no data. The ranges
+ * a small, immutable description, and only {@link #open} and {@link #lacks} read data. The ranges
  * of its times and sequence numbers can include deleted events.
  */
 public interface EventChunk {
@@ -31,6 +31,14 @@ public interface EventChunk {
      */
     default ChunkReader openPartly() {
         return open();
+    }
+
+    /**
+     * Returns true only if no row has the value. For a field with many values, such as an id, this
+     * is several times faster than opening the chunk.
+     */
+    default boolean lacks(RequiredValue value) {
+        return false;
     }
 
     /** Returns null if the chunk is in a memtable, or if it hides deleted events. */

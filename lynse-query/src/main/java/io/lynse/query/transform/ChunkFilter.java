@@ -1,5 +1,7 @@
 package io.lynse.query.transform;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.CaseFolding;
@@ -11,6 +13,7 @@ import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
+import io.lynse.query.source.RequiredValue;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;
 import io.lynse.query.syntax.Expr;
@@ -37,6 +40,38 @@ public final class ChunkFilter {
 
     private interface Step {
         void retain(String stream, ChunkReader reader, BitSet rows);
+
+        /** Returns values without which the step keeps no row. */
+        default List<RequiredValue> requiredValues() {
+            return List.of();
+        }
+    }
+
+    private record All(List<Step> steps) implements Step {
+        @Override
+        public void retain(String stream, ChunkReader reader, BitSet rows) {
+            for (int i = 0; i < steps.size() && !rows.isEmpty(); i++)
+                steps.get(i).retain(stream, reader, rows);
+        }
+
+        @Override
+        public List<RequiredValue> requiredValues() {
+            return steps.stream().flatMap(step -> step.requiredValues().stream()).toList();
+        }
+    }
+
+    /** Keeps at least the rows whose column has one of the lower-case texts. */
+    private record PossiblyEqual(String column, List<String> texts) implements Step {
+        @Override
+        public void retain(String stream, ChunkReader reader, BitSet rows) {
+            reader.retainPossiblyEqual(column, texts, rows);
+        }
+
+        @Override
+        public List<RequiredValue> requiredValues() {
+            if (texts.size() != 1) return List.of();
+            return List.of(new RequiredValue(column, texts.getFirst().getBytes(US_ASCII)));
+        }
     }
 
     private static final Step KEEP_ALL = (_, _, _) -> {};
@@ -99,7 +134,7 @@ public final class ChunkFilter {
         var searches = new ArrayList<Step>();
         for (String needle : needles)
             searches.add((_, reader, rows) -> reader.retainContaining(needle, rows));
-        return new ChunkFilter(all(List.of(any(searches), exact)));
+        return new ChunkFilter(new All(List.of(any(searches), exact)));
     }
 
     /** Returns a filter that keeps the rows that this filter drops. */
@@ -112,6 +147,11 @@ public final class ChunkFilter {
         return root.equals(KEEP_ALL);
     }
 
+    /** Returns values without which the filter keeps no row. */
+    List<RequiredValue> requiredValues() {
+        return root.requiredValues();
+    }
+
     /** Clears exactly the rows that the stage drops. */
     public void retain(String stream, ChunkReader reader, BitSet rows) {
         if (!rows.isEmpty()) root.retain(stream, reader, rows);
@@ -120,7 +160,7 @@ public final class ChunkFilter {
     private static Step search(SearchCondition condition) {
         return switch (condition) {
             case SearchCondition.All(var operands) ->
-                    all(operands.stream().map(ChunkFilter::search).toList());
+                    new All(operands.stream().map(ChunkFilter::search).toList());
             case SearchCondition.Any(var operands) ->
                     any(operands.stream().map(ChunkFilter::search).toList());
             case SearchCondition.Not(var operand) -> not(search(operand));
@@ -142,7 +182,8 @@ public final class ChunkFilter {
     /** Only true rows are kept, so AND and OR are set operations. NOT is not, because of null. */
     private static Step where(Expr condition) {
         return switch (condition) {
-            case Expr.And(var operands) -> all(operands.stream().map(ChunkFilter::where).toList());
+            case Expr.And(var operands) ->
+                    new All(operands.stream().map(ChunkFilter::where).toList());
             case Expr.Or(var operands) -> any(operands.stream().map(ChunkFilter::where).toList());
             case Expr.Compare(Expr.Field(String field), var operator, Expr.Literal(String value))
                     when operator == ComparisonOperator.EQUAL ->
@@ -151,15 +192,8 @@ public final class ChunkFilter {
         };
     }
 
-    private static Step all(List<Step> steps) {
-        return (stream, reader, rows) -> {
-            for (int i = 0; i < steps.size() && !rows.isEmpty(); i++)
-                steps.get(i).retain(stream, reader, rows);
-        };
-    }
-
     private static Step any(List<Step> steps) {
-        return not(all(steps.stream().map(ChunkFilter::not).toList()));
+        return not(new All(steps.stream().map(ChunkFilter::not).toList()));
     }
 
     private static Step not(Step step) {
@@ -193,7 +227,7 @@ public final class ChunkFilter {
         for (AsciiTextFilter part : parts)
             steps.add((_, reader, rows) -> part.retainPossible(reader, rows));
         steps.add(test);
-        return all(steps);
+        return new All(steps);
     }
 
     /** Skips a test for equality in a chunk that has none of the values. */
@@ -201,10 +235,7 @@ public final class ChunkFilter {
         String column = Row.columnName(field);
         if (column == null || !values.stream().allMatch(ChunkFilter::hasOneSpelling)) return test;
         List<String> folded = values.stream().map(CaseFolding::fold).toList();
-        return (stream, reader, rows) -> {
-            reader.retainPossiblyEqual(column, folded, rows);
-            if (!rows.isEmpty()) test.retain(stream, reader, rows);
-        };
+        return new All(List.of(new PossiblyEqual(column, folded), test));
     }
 
     /** A number can be stored with another spelling, such as 1.50 for 1.5. */

@@ -3,10 +3,15 @@ package io.lynse.query.transform;
 import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RequiredValue;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -19,6 +24,9 @@ public final class EventSelection {
     private final List<RowTransform> transforms = new ArrayList<>();
     private final List<Predicate<Row>> actions = new ArrayList<>();
     private final boolean transformsDropRows;
+
+    /** The longest value that the filters require, which is likely to be the rarest. */
+    private final @Nullable RequiredValue requiredValue;
 
     public EventSelection(List<? extends RowTransform> stages) {
         boolean drops = false;
@@ -33,6 +41,16 @@ public final class EventSelection {
             }
         }
         transformsDropRows = drops;
+        requiredValue =
+                filters.stream()
+                        .flatMap(filter -> filter.requiredValues().stream())
+                        .max(Comparator.comparingInt(value -> value.text().length))
+                        .orElse(null);
+    }
+
+    /** Returns true only if {@link #filter} would clear every row of the chunk. */
+    public boolean rulesOut(EventChunk chunk) {
+        return requiredValue != null && chunk.lacks(requiredValue);
     }
 
     /** Returns whether no command can drop a row. */

@@ -37,6 +37,9 @@ final class ChunkEncoder {
     /** The columns of the previous event's fields, which the next event usually repeats. */
     private ColumnEncoder[] eventColumns = new ColumnEncoder[0];
 
+    /** The names of those fields. The events of one batch share the instances. */
+    private @Nullable String[] eventNames = new String[0];
+
     /** The template of the previous event, if the event before it had the same one. */
     private @Nullable RowTemplate recentTemplate;
 
@@ -74,6 +77,7 @@ final class ChunkEncoder {
         }
         if (event.fieldCount() > eventColumns.length) {
             eventColumns = Arrays.copyOf(eventColumns, event.fieldCount());
+            eventNames = Arrays.copyOf(eventNames, event.fieldCount());
             holes = new long[event.fieldCount()];
         }
         long fieldsHash = 0;
@@ -109,9 +113,9 @@ final class ChunkEncoder {
             recentTemplate = new RowTemplate(Arrays.copyOf(template.array(), template.size()));
     }
 
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
     private ColumnEncoder column(int position, String name) {
-        ColumnEncoder column = eventColumns[position];
-        return column != null && column.name().equals(name) ? column : findColumn(position, name);
+        return eventNames[position] == name ? eventColumns[position] : findColumn(position, name);
     }
 
     private ColumnEncoder findColumn(int position, String name) {
@@ -122,6 +126,7 @@ final class ChunkEncoder {
             inputBytes += COLUMN_BYTES + name.length();
         }
         eventColumns[position] = column;
+        eventNames[position] = name;
         return column;
     }
 

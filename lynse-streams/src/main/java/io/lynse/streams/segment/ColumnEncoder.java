@@ -42,10 +42,6 @@ final class ColumnEncoder {
         nameHash = EventHash.ofName(name);
     }
 
-    String name() {
-        return name;
-    }
-
     long nameHash() {
         return nameHash;
     }

@@ -4,16 +4,36 @@ import io.lynse.query.source.AnsiFreeChunkReader;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RequiredValue;
 import io.lynse.query.source.SegmentKey;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The chunk that starts at {@code offset} in a segment file.
  *
  * @param cacheKey its key in the {@link DirectoryCache}
+ * @param recentFilter the filter of the field that was last looked up, because lookups by id repeat
  */
 record SegmentChunk(
-        SegmentFile file, long offset, ChunkEntry entry, long cacheKey, EscapeMarker.Cache escapes)
+        SegmentFile file,
+        long offset,
+        ChunkEntry entry,
+        long cacheKey,
+        EscapeMarker.Cache escapes,
+        AtomicReference<@Nullable ValueFilter> recentFilter)
         implements EventChunk {
+    SegmentChunk(
+            SegmentFile file,
+            long offset,
+            ChunkEntry entry,
+            long cacheKey,
+            EscapeMarker.Cache escapes) {
+        this(file, offset, entry, cacheKey, escapes, new AtomicReference<>());
+    }
+
     @Override
     public int size() {
         return entry.events();
@@ -42,6 +62,16 @@ record SegmentChunk(
     @Override
     public SegmentKey segmentKey() {
         return file.key();
+    }
+
+    @Override
+    public boolean lacks(RequiredValue value) {
+        ValueFilter filter = recentFilter.get();
+        if (filter == null || !filter.field().equals(value.field())) {
+            filter = ValueFilter.locate(this, value.field());
+            recentFilter.set(filter);
+        }
+        return filter.rulesOut(file, value.text());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.FieldSummary;
+import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.ValueBounds;
 
@@ -72,6 +73,12 @@ final class SegmentChunkReader implements ChunkReader {
         return column == null ? null : file.readForQuery(column::load);
     }
 
+    /** Returns null if no row has the field. */
+    @Nullable ColumnInfo columnInfo(String field) {
+        ColumnDecoder column = file.readForQuery(this::decoder).column(field);
+        return column == null ? null : column.info();
+    }
+
     @Override
     public Map<String, Object> fields(int row) {
         return file.readForQuery(() -> values(row, decoder().templateOfRow(row).fieldColumns()));
@@ -132,9 +139,9 @@ final class SegmentChunkReader implements ChunkReader {
 
     @Override
     public boolean isUncolouredInEveryRow(String field) {
-        ColumnDecoder column = file.readForQuery(this::decoder).column(field);
-        if (column == null || column.info().rowCount() < chunk.size()) return false;
-        ValueBounds bounds = column.info().bounds();
+        ColumnInfo column = columnInfo(field);
+        if (column == null || column.rowCount() < chunk.size()) return false;
+        ValueBounds bounds = column.bounds();
         return !bounds.mayContain(ESC) && !bounds.mayContain(RSYSLOG_ESC);
     }
 

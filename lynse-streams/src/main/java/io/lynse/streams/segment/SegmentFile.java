@@ -22,7 +22,7 @@ import java.util.zip.CRC32;
 
 /**
  * An immutable file with the events of one stream. {@link SegmentFormat} describes its bytes. An
- * instance keeps only the chunk index on the heap, about 120 bytes per chunk. The file must not be
+ * instance keeps only the chunk index on the heap, about 170 bytes per chunk. The file must not be
  * moved or deleted before {@link #close}. Thread-safe.
  */
 public final class SegmentFile implements AutoCloseable {
