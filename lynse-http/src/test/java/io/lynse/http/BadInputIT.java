@@ -104,6 +104,38 @@ class BadInputIT {
                             "unknown field `expires_after`"),
                     arguments(
                             "/required_collection",
+                            "{" + C + ",\"expire_field\":\"created\",\"ttl\":\"30d\"}",
+                            400,
+                            "unknown field `ttl`"),
+                    arguments(
+                            "/required_collection",
+                            "{" + C + ",\"expire_after\":\"1h\",\"field\":\"updated\"}",
+                            400,
+                            "unknown field `field`"),
+                    arguments(
+                            "/required_collection",
+                            "{" + C + ",\"expires_after\":\"90d\"}",
+                            400,
+                            "did you mean 'expire_after'?"),
+                    arguments(
+                            "/required_collection",
+                            "{" + C + ",\"expire_feild\":\"\"}",
+                            400,
+                            "did you mean 'expire_field'?"),
+                    arguments(
+                            "/required_collection",
+                            "{"
+                                    + C
+                                    + ",\"properties\":{\"expire_field\":\"t\",\"expiry_after\":\"30d\"}}",
+                            400,
+                            "did you mean 'expire_after'?"),
+                    arguments(
+                            "/required_collection",
+                            "{" + C + ",\"properties\":{\"expireAfterSeconds\":\"60\"}}",
+                            400,
+                            "did you mean 'expire_after'?"),
+                    arguments(
+                            "/required_collection",
                             "{\"database_name\":\"d\",\"collection_name\":\"a b\"}",
                             400,
                             "collection name may only contain"),
@@ -679,6 +711,12 @@ class BadInputIT {
             String path = "/search_binary" + Q + "&dim=2&where=t+%3D+%27" + text + "%27";
             assertRejected(() -> server.binary(path, TWO), 400, "where must be valid Unicode");
         }
+    }
+
+    @Test
+    void opensACollectionDespiteOtherUnknownKeys() {
+        String body = "{" + C + ",\"chunk_size\":100,\"cache_query\":true,\"expires_at\":1}";
+        assertThat(server.json("/required_collection", body).statusCode()).isEqualTo(200);
     }
 
     @Test

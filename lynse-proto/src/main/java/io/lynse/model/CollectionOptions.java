@@ -9,7 +9,9 @@ import static io.lynse.model.CollectionProperties.LANGUAGE;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.text.Language;
+import io.lynse.text.Spelling;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +34,31 @@ public final class CollectionOptions {
 
     public static final List<String> NAMES = VALIDATORS.keySet().stream().sorted().toList();
 
+    /** The options that decide when rows are deleted. */
+    public static final List<String> EXPIRY = List.of(EXPIRE_FIELD, EXPIRE_AFTER);
+
+    /** Bounds the memory that the comparison of one key needs. */
+    private static final int MISSPELLED_CHARS_MAX = 64;
+
     private CollectionOptions() {}
+
+    /**
+     * Rejects a key that resembles an expiry option. If the key were ignored, or stored as an
+     * ordinary property, rows could expire early.
+     *
+     * @throws LynseException InvalidArgument with the first such key
+     */
+    public static void rejectMisspelledExpiry(Collection<String> keys) {
+        for (String key : keys) {
+            if (EXPIRY.contains(key) || key.length() > MISSPELLED_CHARS_MAX) continue;
+            String suggestion = Spelling.suggestion(key, EXPIRY);
+            if (suggestion.isEmpty()) continue;
+            throw new LynseException(
+                    LynseError.invalid(
+                            key,
+                            "unknown field `" + key + "`" + suggestion + "; correct or remove it"));
+        }
+    }
 
     /** Returns whether an export keeps the property. */
     public static boolean isExported(String property) {

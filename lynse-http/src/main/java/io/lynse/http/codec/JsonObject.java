@@ -89,6 +89,11 @@ public final class JsonObject {
         }
     }
 
+    /** Returns the names of all fields. */
+    public List<String> fields() {
+        return List.copyOf(values.keySet());
+    }
+
     /** Returns whether the field is present and not null. */
     public boolean has(String field) {
         return values.get(field) != null;

@@ -96,10 +96,7 @@ final class CollectionController {
         Boolean autoCompact = body.has(AUTO_COMPACT) ? body.flag(AUTO_COMPACT, false) : null;
         if (autoCompact != null) Caller.require(Access.ADMIN, "Setting auto_compact");
         Map<String, String> properties = properties(body);
-        // If a misspelled expire_after were ignored, a field of creation times would expire all
-        // rows.
-        if (properties.containsKey(CollectionProperties.EXPIRE_FIELD))
-            body.allowOnly(OPEN_KEYS.toArray(String[]::new));
+        rejectUnknownExpiryKeys(body, properties);
         if (!properties.isEmpty()) Caller.require(Access.ADMIN, "Setting options or properties");
         if (!properties.isEmpty() || Boolean.TRUE.equals(autoCompact))
             catalog.requirePropertySupport(deadline);
@@ -135,6 +132,18 @@ final class CollectionController {
         Envelope envelope = Envelope.of(name);
         IntegerRouting routing = catalog.integerRouting(name, deadline);
         return routing.present() ? envelope.with("config", config(info, routing)) : envelope;
+    }
+
+    /**
+     * If a misspelled {@code expire_after} were ignored, rows would expire early. Other unknown
+     * keys are ignored unless the request sets an expiry option, because released clients may send
+     * them.
+     */
+    private static void rejectUnknownExpiryKeys(JsonObject body, Map<String, String> properties) {
+        CollectionOptions.rejectMisspelledExpiry(body.fields());
+        CollectionOptions.rejectMisspelledExpiry(properties.keySet());
+        if (CollectionOptions.EXPIRY.stream().anyMatch(properties::containsKey))
+            body.allowOnly(OPEN_KEYS.toArray(String[]::new));
     }
 
     private boolean hasRows(CollectionName name, Deadline deadline) {
