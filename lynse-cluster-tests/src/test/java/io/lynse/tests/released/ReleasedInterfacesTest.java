@@ -11,6 +11,7 @@ import com.google.protobuf.GeneratedMessage;
 import io.lynse.config.SettingsException;
 import io.lynse.config.yaml.NodeConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.qdrant.rest.RestRoutes;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Repository;
 
@@ -214,6 +215,17 @@ class ReleasedInterfacesTest {
         } catch (SettingsException invalid) {
             return invalid;
         }
+    }
+
+    /** Each line also names the gRPC method that the route calls. */
+    @Test
+    void qdrantRoutesRemain() throws IOException {
+        ReleasedNames.assertOffered(
+                "qdrant-routes.txt",
+                RestRoutes.all().stream()
+                        .filter(route -> route.operation() != null)
+                        .map(route -> route.method() + " " + route.path() + " " + route.operation())
+                        .toList());
     }
 
     /** The chart's schema rejects every value that it does not list. */

@@ -1,5 +1,8 @@
 package io.lynse.tests.released;
 
+import io.lynse.http.routetable.Route;
+import io.lynse.http.routetable.RoutePath;
+import io.lynse.http.routetable.RouteSource;
 import io.lynse.tests.inprocess.Server;
 
 import org.springframework.web.context.WebApplicationContext;
@@ -34,7 +37,7 @@ final class ServerInterfaces {
 
     /**
      * Returns {@code METHOD /path} for each route. The servlets other than the dispatcher accept
-     * only POST.
+     * only POST. Routes that match a regular expression are omitted, because its text may change.
      */
     static Set<String> routes(Server server) {
         var routes = new TreeSet<String>();
@@ -52,6 +55,13 @@ final class ServerInterfaces {
                     .flatMap(servlet -> servlet.getMappings().stream())
                     .filter(path -> !path.equals("/"))
                     .forEach(path -> routes.add("POST " + path));
+        }
+        // The routes of log shippers and log queries have no annotated handlers.
+        for (RouteSource source : server.context().getBeansOfType(RouteSource.class).values()) {
+            for (Route route : source.routes()) {
+                if (route.path() instanceof RoutePath.Regex) continue;
+                route.methods().forEach(method -> routes.add(method + " " + route.path().text()));
+            }
         }
         return routes;
     }
