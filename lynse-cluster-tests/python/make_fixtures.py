@@ -4,8 +4,8 @@
 Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
-attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip or
-lifecycle-cluster.zip. The default is all of them.
+attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
+lifecycle-cluster.zip, indexes.zip or options.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -14,12 +14,14 @@ It needs Linux and the Python standard library.
 
 import hashlib
 import json
+import os
 import random
 import shutil
 import struct
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import urllib.error
 import urllib.parse
@@ -28,6 +30,7 @@ import zipfile
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
 
@@ -39,11 +42,13 @@ HOST = "127.76.0.1"
 NODE_PORT = 8590
 SHARD_PORTS = {"sg0-primary": 8591, "sg0-replica": 8592, "sg1-primary": 8593}
 COORDINATOR_PORT = 8594
+QDRANT_PORT = 8595
 EQUAL_NODE_PORTS = {"node-1": 8601, "node-2": 8602, "node-3": 8603}
 CLUSTER_PORT_OFFSET = 10
 DATABASE = "released"
 DIMENSION = 8
 FIELD_DIMENSION = 5
+WIDE_DIMENSION = 4_096  # With the least build memory, one graph has at most 4,096 rows of this dimension.
 SPARSE_INDICES = [0, 1, 7, 300, 70_000, 2**31, 2**32 - 1]
 GRAPH_ROWS_PER_GROUP = 2_200  # A node builds no graph for fewer than 2,048 rows.
 BLOCK_EVENTS = 250  # This many lines exceed the flush threshold of start_log_node, so they seal a block.
@@ -107,13 +112,15 @@ class Servers:
     release: Path
     folder: Path
     running: dict[int, subprocess.Popen[bytes]] = field(default_factory=dict)
+    variables: dict[str, str] = field(default_factory=dict)
 
     def start(self, port: int, *flags: str) -> None:
         self.launch(port, "serve", "--host", HOST, "--port", str(port), *flags)
 
     def launch(self, port: int, *arguments: str) -> None:
         command = [str(self.release / "bin/lynse"), *arguments]
-        self.running[port] = subprocess.Popen([*command, "--log-level", "error"], cwd=self.folder)
+        self.running[port] = subprocess.Popen([*command, "--log-level", "error"], cwd=self.folder,
+                                              env=os.environ | self.variables)
 
     def await_ready(self) -> None:
         def ready() -> bool:
@@ -1132,13 +1139,178 @@ def make_lifecycle_cluster(servers: Servers, archive: Path) -> None:
     workload.finish(archive, host=HOST, port=port)
 
 
+def write_two_graphs(servers: Servers) -> list[Json]:
+    """Returns searches whose results are exact. Most components are zero, so that the archive is small."""
+    collection = Collection(NODE_PORT, "graphs")
+    collection.call("/required_collection", dim=WIDE_DIMENSION, dtypes="float16")
+    padding = [0] * (WIDE_DIMENSION - DIMENSION)
+    vectors = [collection.vector() for _ in range(2 * GRAPH_ROWS_PER_GROUP)]
+    for end in (GRAPH_ROWS_PER_GROUP, 2 * GRAPH_ROWS_PER_GROUP):
+        ids = list(range(end - GRAPH_ROWS_PER_GROUP, end))
+        collection.call("/add", ids=ids, vectors=[vectors[i] + padding for i in ids], fields=[{"n": i} for i in ids])
+        collection.call("/flush")
+        if end == GRAPH_ROWS_PER_GROUP:
+            collection.call("/build_index", index_mode="HNSW-L2")
+        wait_until("the rows are linked", partial(lambda n: metric(NODE_PORT, "lynse_index_linked_rows") == n, end))
+    servers.stop()
+    start_log_node(servers)
+    require(len(list(servers.folder.glob("node/collections/*/*.vex"))) == 2, "the collection does not have two graphs")
+
+    searches = []
+    for first in (0, 0, 0, 1_000):
+        query = collection.vector()
+        distances = {i: sum((a - b) ** 2 for a, b in zip(query, vectors[i], strict=True))
+                     for i in range(first, len(vectors))}
+        where = {"where": f"n >= {first}"} if first else {}
+        searches.append(exchange(NODE_PORT, "/search",
+                                 collection.request(vector=query + padding, k=10, nprobe=400, **where)))
+        found = searches[-1]["response"]["items"]["ids"]
+        require(found == sorted(distances, key=distances.__getitem__)[:10], "the search returns other rows")
+        require(min(found) < GRAPH_ROWS_PER_GROUP <= max(found), "the results come from one graph")
+    return searches
+
+
+def write_free_text() -> tuple[list[str], list[str]]:
+    """Returns the lines, and words to search. The templates and the field `note` get word filters."""
+    generator = random.Random("words")
+    vocabulary = ["".join(generator.choices("ghijklmnoprstuvw", k=7)) for _ in range(40)]
+    rare = {100: "Quarantined", 101: "overflowing", 300: "4bf92f3577b34da6a3ce929d", 301: "00f067aa0ba902b7c1d2e3f4"}
+    lines = []
+    for number in range(800):
+        timestamp = f"2026-01-15T08:{number // 60:02}:{number % 60:02}Z"
+        text = " ".join([*generator.choices(vocabulary, k=12), rare.get(number, "done")])
+        lines.append(json.dumps({"time": timestamp, "note": text}) if number % 2 else f"{timestamp} {text}")
+    send(NODE_PORT, "/api/v1/ingest/raw", "\n".join(lines).encode(), None,
+         {"X-Index": "app", "Content-Type": "text/plain"})
+    return lines, [*rare.values(), "quarantined", "absent"]
+
+
+def make_indexes(servers: Servers, archive: Path) -> None:
+    """A collection with two graphs, and a log segment with word filters."""
+    servers.variables["LYNSE_GRAPH_BUILD_MEMORY"] = "16MB"
+    start_log_node(servers)
+    call(NODE_PORT, "/create_database", {"database_name": DATABASE})
+    lines, words = write_free_text()
+    exchanges = write_two_graphs(servers)
+    for word in words:
+        request = {"q": f'from app "{word}"'}
+        response = json.loads(send(NODE_PORT, "/api/v1/query", request))["data"]
+        require([event["_raw"] for event in response["events"]]
+                == [line for line in lines if word.lower() in line.lower()], f"{word} matches other lines")
+        exchanges.append({"path": "/api/v1/query", "request": request, "response": response})
+    nodes = {"node": shard_node_state("node", NODE_PORT)}
+    servers.kill()
+    write_archive(servers.folder, archive, {"nodes": nodes, "events": len(lines), "exchanges": exchanges})
+
+
+class UnavailableWebhook(BaseHTTPRequestHandler):
+    """Refuses every notification, so that the node stores it as undelivered."""
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_error(503)
+
+    def log_message(self, *_: Any, **__: Any) -> None:
+        pass
+
+
+def write_alert_rules() -> None:
+    """The first rule fires for as long as the fixture exists. The second rule uses the remaining fields."""
+    rules: Json = {
+        "Silent": {"query": "from app heartbeat", "condition": "count == 0", "window": "7d", "interval": "7d",
+                   "delay": "0s", "labels": {"severity": "page"}, "annotations": {"summary": "{{value}} Größe 八"}},
+        "Disabled": {"query": "from app | stats count by host, level", "condition": "count > 10", "group_by": ["host"],
+                     "window": "10m", "interval": "2m", "for": "4m", "delay": "45s", "enabled": False}}
+    send(NODE_PORT, "/api/v1/ingest/raw", log_line(0).encode(), None, {"X-Index": "app", "Content-Type": "text/plain"})
+    for name, rule in rules.items():
+        send(NODE_PORT, f"/api/v1/alerts/rules/{name}", rule, method="PUT")
+    wait_until("the alert fires", lambda: metric(NODE_PORT, "lynse_alert_notifications_queued") == 1)
+
+
+def record_alert_rules() -> Json:
+    """Omits the values that depend on the clock, or change with the delivery."""
+    rules = json.loads(send(NODE_PORT, "/api/v1/alerts"))["data"]["rules"]
+    require([(rule["state"], rule.pop("undelivered")) for rule in rules] == [("disabled", 0), ("firing", 1)],
+            "the rules have other states")
+    del rules[1]["evaluated_through"]
+    since = rules[1]["alerts"][0].pop("since")
+    return {"path": "/api/v1/alerts", "response": {"rules": rules}, "firing_since": since}
+
+
+def write_qdrant_collection() -> None:
+    send(QDRANT_PORT, "/collections/points", {
+        "vectors": {"text": {"size": 2, "distance": "Dot"}, "image": {"size": 3, "distance": "Euclid"}},
+        "sparse_vectors": {"words": {"modifier": "idf"}}, "hnsw_config": {"m": 24}}, method="PUT")
+    send(QDRANT_PORT, "/collections/points/index?wait=true", {"field_name": "city", "field_schema": "keyword"},
+         method="PUT")
+    points = [{"id": point_id, "payload": {"city": city},
+               "vector": {"text": [n, 0.5], "image": [0.25, n, 1], "words": {"indices": [7], "values": [n + 1]}}}
+              for n, (point_id, city) in enumerate({1: "Köln", 2**63 + 1: "Oslo",
+                                                    "5c56c793-69f3-4fbf-87e6-c4bf54c28c26": "Oslo"}.items())]
+    send(QDRANT_PORT, "/collections/points/points?wait=true", {"points": points}, method="PUT")
+
+
+def record_qdrant_collection() -> Json:
+    info = json.loads(send(QDRANT_PORT, "/collections/points"))["result"]
+    query = {"query": [1, 1], "using": "text", "with_payload": True, "with_vector": True}
+    points = json.loads(send(QDRANT_PORT, "/collections/points/points/query", query))["result"]
+    require([point["score"] for point in points["points"]] == [2.5, 1.5, 0.5], "the query returns other points")
+    require(info["config"]["hnsw_config"]["m"] == 24 and "city" in info["payload_schema"], "a setting is missing")
+    return {"info": {key: info[key] for key in ("config", "payload_schema")}, "query": query, "points": points}
+
+
+def make_options(servers: Servers, archive: Path) -> None:
+    """Collection options, the settings of a Qdrant collection, and alert rules. The last expiry stays in the log."""
+    options = {"language": {"language": "en"},
+               "embedded": {"embed_field": "title", "embedding_model": "released-model"},
+               "retained": {"expire_field": "meta.time", "expire_after": "36500d"},
+               "expiring": {}}
+    collections = {name: Collection(NODE_PORT, name) for name in options}
+    expiring = collections["expiring"]
+    fields = [{"title": "Apple pies", "meta": {"time": "2020-01-01T00:00:00Z"}},
+              {"title": "The pie", "meta": {"time": 1_600_000_000}},
+              {"title": "The juice", "meta": {"time": "2200-01-01T00:00:00Z"}}]
+
+    with HTTPServer((HOST, 0), UnavailableWebhook) as webhook:
+        threading.Thread(target=webhook.serve_forever, daemon=True).start()
+        flags = ("--qdrant-http-port", str(QDRANT_PORT), "--alerts-webhook-url", uri(webhook.server_port))
+        start_log_node(servers, *flags)
+        call(NODE_PORT, "/create_database", {"database_name": DATABASE})
+        for name, collection in collections.items():
+            collection.call("/required_collection", dim=DIMENSION, **options[name])
+            collection.call("/add", ids=[0, 1, 2], vectors=[collection.vector() for _ in fields], fields=fields)
+        write_qdrant_collection()
+        write_alert_rules()
+        servers.stop()
+        start_log_node(servers, *flags)
+        alerts, qdrant = record_alert_rules(), record_qdrant_collection()
+        search = exchange(NODE_PORT, "/bm25_search",
+                          collections["language"].request(text="the pie", text_fields=["title"]))
+        require(set(search["response"]["items"]["ids"]) == {0, 1}, "the text search ignores the language")
+
+        commits = lucene_commits(servers.folder)
+        expiring.call("/required_collection", expire_field="meta.time")
+        wait_until("two rows have expired", lambda: expiring.call("/list_deleted_ids")["ids"] == [0, 1],
+                   interval_seconds=0.01)
+        reads = [exchange(NODE_PORT, path, collection.request())
+                 for collection in collections.values() for path in ("/get_collection_config", "/list_deleted_ids")]
+        require(collections["retained"].call("/list_deleted_ids")["ids"] == [], "a row has expired early")
+        nodes = {"node": graphless_node_state("node", NODE_PORT)}
+        servers.kill()
+        webhook.shutdown()
+    require(commits == lucene_commits(servers.folder), "the last writes were flushed; run the script again")
+    write_archive(servers.folder, archive, {"nodes": nodes, "firing_since": alerts.pop("firing_since"),
+                                            "qdrant": qdrant, "exchanges": [*reads, search, alerts]})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
               "attachments-node.zip": make_attachments_node, "attachments-cluster.zip": make_attachments_cluster,
               "event-ids.zip": make_event_ids, "log-settings.zip": make_log_settings,
               "changes-node.zip": make_changes_node, "changes-cluster.zip": make_changes_cluster,
-              "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster}
+              "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster,
+              "indexes.zip": make_indexes, "options.zip": make_options}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

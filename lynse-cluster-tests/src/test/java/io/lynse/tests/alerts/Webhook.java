@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A webhook on loopback that records the alerts that it accepts. */
-final class Webhook implements AutoCloseable {
+public final class Webhook implements AutoCloseable {
     private final HttpServer server =
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     final List<JsonNode> alerts = new CopyOnWriteArrayList<>();
@@ -28,7 +28,7 @@ final class Webhook implements AutoCloseable {
 
     volatile int status = 200;
 
-    Webhook() throws IOException {
+    public Webhook() throws IOException {
         server.createContext(
                 "/",
                 exchange -> {
@@ -47,7 +47,7 @@ final class Webhook implements AutoCloseable {
         server.start();
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
@@ -60,7 +60,7 @@ final class Webhook implements AutoCloseable {
                 .toList();
     }
 
-    JsonNode awaitAlert(String state, String name) {
+    public JsonNode awaitAlert(String state, String name) {
         return await(state + " " + name)
                 .atMost(Duration.ofMinutes(2))
                 .until(() -> find(state, name), found -> !found.isEmpty())

@@ -67,6 +67,12 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have deleted events, retention rules and saved objects. */
     static final List<String> LOG_LIFECYCLE_VERSIONS = List.of("v9");
 
+    /** The format versions that have a collection with several graphs, and word filters. */
+    static final List<String> INDEX_VERSIONS = List.of("v10");
+
+    /** The format versions that have collection options, Qdrant's settings and alert rules. */
+    static final List<String> OPTION_VERSIONS = List.of("v10");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;

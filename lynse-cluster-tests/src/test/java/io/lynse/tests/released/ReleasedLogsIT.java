@@ -99,6 +99,19 @@ class ReleasedLogsIT {
         }
     }
 
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#INDEX_VERSIONS")
+    void wordFiltersAndSeveralGraphsOpen(String version) throws IOException {
+        Fixture fixture = unpackInPlace(version, "indexes.zip");
+
+        try (Server node = start("node", Map.of())) {
+            assertSameData(fixture, node);
+            fixture.assertRecovered("node", node);
+            appendEvent(node);
+            assertThat(eventCount(node)).isEqualTo(recordedEventCount(fixture) + 1);
+        }
+    }
+
     private Fixture unpackInPlace(String version, String archive) throws IOException {
         Fixture fixture = Fixture.unpack(version, archive, tempDir);
         // This file records an inode. With it, the node would treat the directory as a copy.
