@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -33,6 +34,14 @@ public final class ValueOutput {
     static final byte TIME = 5;
     static final byte LIST = 6;
 
+    /**
+     * A larger message is collected in blocks. G1 places each array of half a region or more in
+     * regions of its own, so doubling one array would enlarge the heap by several times its size.
+     */
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private final List<ByteBuffer> fullBlocks = new ArrayList<>(0);
+    private int fullBlocksSize;
     private byte[] bytes = new byte[256];
     private int size;
 
@@ -112,16 +121,27 @@ public final class ValueOutput {
 
     /** Returns the bytes that were written, and empties this output. */
     public byte[] take() {
-        byte[] message = Arrays.copyOf(bytes, size);
+        var message = new byte[fullBlocksSize + size];
+        ByteBuffer target = ByteBuffer.wrap(message);
+        for (ByteBuffer block : fullBlocks) target.put(block);
+        target.put(bytes, 0, size);
+        fullBlocks.clear();
+        fullBlocksSize = 0;
         size = 0;
         return message;
     }
 
     private void reserve(int more) {
-        long needed = (long) size + more;
-        if (needed <= bytes.length) return;
-        if (needed > BYTES_MAX)
+        if (more <= bytes.length - size) return;
+        if (more > BYTES_MAX - fullBlocksSize - size)
             throw QueryBudget.exceeded((BYTES_MAX >> 20) + " MiB for the result of one shard");
-        bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, (int) needed, BYTES_MAX));
+        if (size + more <= BLOCK_BYTES && fullBlocks.isEmpty()) {
+            bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, size + more, BLOCK_BYTES));
+            return;
+        }
+        fullBlocks.add(ByteBuffer.wrap(bytes, 0, size));
+        fullBlocksSize += size;
+        size = 0;
+        bytes = new byte[Math.clamp(BLOCK_BYTES, more, BYTES_MAX - fullBlocksSize)];
     }
 }
