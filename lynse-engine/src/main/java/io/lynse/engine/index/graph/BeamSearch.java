@@ -7,6 +7,7 @@ import org.apache.lucene.util.NumericUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Arrays;
 
 /**
  * The best-first traversal of HNSW (Malkov and Yashunin, 2018), with reusable buffers. It keeps the
@@ -20,6 +21,9 @@ final class BeamSearch {
 
     /** The number of nodes that one step expands. The cache misses of their neighbors overlap. */
     private static final int STEP_NODES = 2;
+
+    /** Clearing this many consecutive words takes about as long as clearing one at random. */
+    private static final int WORDS_PER_STORE = 8;
 
     private final Links links;
     private final long[] visitedBits;
@@ -225,7 +229,11 @@ final class BeamSearch {
     }
 
     private void reset() {
-        for (int i = 0; i < visitedCount; i++) visitedBits[visited[i] >>> 6] = 0;
+        if (visitedBits.length < WORDS_PER_STORE * (long) visitedCount) {
+            Arrays.fill(visitedBits, 0);
+        } else {
+            for (int i = 0; i < visitedCount; i++) visitedBits[visited[i] >>> 6] = 0;
+        }
         visitedCount = 0;
         rejected.clear();
         if (hidden != Links.NONE) visit(hidden);

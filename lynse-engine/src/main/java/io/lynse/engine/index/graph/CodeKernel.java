@@ -61,6 +61,9 @@ final class CodeKernel {
 
     private final int words;
 
+    /** The distance between the weights of two nibbles: the words, padded to pairs of vectors. */
+    private final int stride;
+
     /** The lane sums of each plane of a call. They are zero between calls. */
     private final short[] sums = new short[BATCH * LANES];
 
@@ -72,7 +75,8 @@ final class CodeKernel {
 
     CodeKernel(int paddedDimension) {
         words = paddedDimension / 4;
-        weights = new short[paddedDimension];
+        stride = Math.ceilDiv(words, 2 * LANES) * 2 * LANES;
+        weights = new short[4 * stride];
         corrections = new short[words];
     }
 
@@ -127,9 +131,9 @@ final class CodeKernel {
             short c = query[2 * words + word];
             short d = query[3 * words + word];
             weights[word] = a;
-            weights[words + word] = (short) (b - RADIX * a);
-            weights[2 * words + word] = (short) (c - RADIX * b);
-            weights[3 * words + word] = (short) (d - RADIX * c);
+            weights[stride + word] = (short) (b - RADIX * a);
+            weights[2 * stride + word] = (short) (c - RADIX * b);
+            weights[3 * stride + word] = (short) (d - RADIX * c);
             int lane = (word & -CHUNK_WORDS) + (word & (LANES - 1));
             corrections[lane] = (short) (corrections[lane] - DIGIT_BIAS * (a + b + c + d));
         }
@@ -149,9 +153,9 @@ final class CodeKernel {
             var c = even.lanewise(LSHR, 8).sub((short) CODE_BIAS);
             var d = odd.lanewise(LSHR, 8).sub((short) CODE_BIAS);
             a.intoArray(weights, word);
-            b.sub(a.lanewise(LSHL, 4)).intoArray(weights, words + word);
-            c.sub(b.lanewise(LSHL, 4)).intoArray(weights, 2 * words + word);
-            d.sub(c.lanewise(LSHL, 4)).intoArray(weights, 3 * words + word);
+            b.sub(a.lanewise(LSHL, 4)).intoArray(weights, stride + word);
+            c.sub(b.lanewise(LSHL, 4)).intoArray(weights, 2 * stride + word);
+            d.sub(c.lanewise(LSHL, 4)).intoArray(weights, 3 * stride + word);
             ShortVector.fromArray(SHORTS, corrections, word & -CHUNK_WORDS)
                     .sub(a.add(b).add(c).add(d).mul((short) DIGIT_BIAS))
                     .intoArray(corrections, word & -CHUNK_WORDS);
@@ -160,27 +164,38 @@ final class CodeKernel {
 
     /**
      * Computes the inner products of the query and the planes at the first {@code count} offsets.
-     * The inner loop runs over the planes. A loop over the few vectors of one plane would spend
-     * half of its instructions on setting up range checks.
+     * The inner loop runs over the planes, and reads two vectors of each. A loop over the few
+     * vectors of one plane would spend half of its instructions on setting up range checks.
      */
     void dots(MemorySegment rows, long[] offsets, int count, int[] dots) {
         Arrays.fill(dots, 0, count, 0);
-        for (int word = 0; word < words; word += LANES) {
+        for (int word = 0; word < words; word += 2 * LANES) {
+            // If one vector remains, it is read twice, and the second time has zero weights.
+            long nextBytes = word + LANES < words ? 2L * LANES : 0;
             var a = ShortVector.fromArray(SHORTS, weights, word);
-            var b = ShortVector.fromArray(SHORTS, weights, words + word);
-            var c = ShortVector.fromArray(SHORTS, weights, 2 * words + word);
-            var d = ShortVector.fromArray(SHORTS, weights, 3 * words + word);
+            var b = ShortVector.fromArray(SHORTS, weights, stride + word);
+            var c = ShortVector.fromArray(SHORTS, weights, 2 * stride + word);
+            var d = ShortVector.fromArray(SHORTS, weights, 3 * stride + word);
+            var nextA = ShortVector.fromArray(SHORTS, weights, word + LANES);
+            var nextB = ShortVector.fromArray(SHORTS, weights, stride + word + LANES);
+            var nextC = ShortVector.fromArray(SHORTS, weights, 2 * stride + word + LANES);
+            var nextD = ShortVector.fromArray(SHORTS, weights, 3 * stride + word + LANES);
             for (int i = 0; i < count; i++) {
-                var digits =
-                        ShortVector.fromMemorySegment(SHORTS, rows, offsets[i] + 2L * word, ORDER);
+                long at = offsets[i] + 2L * word;
+                var digits = ShortVector.fromMemorySegment(SHORTS, rows, at, ORDER);
+                var next = ShortVector.fromMemorySegment(SHORTS, rows, at + nextBytes, ORDER);
                 digits.mul(a)
                         .add(digits.lanewise(LSHR, 4).mul(b))
                         .add(digits.lanewise(LSHR, 8).mul(c))
                         .add(digits.lanewise(LSHR, 12).mul(d))
+                        .add(next.mul(nextA))
+                        .add(next.lanewise(LSHR, 4).mul(nextB))
+                        .add(next.lanewise(LSHR, 8).mul(nextC))
+                        .add(next.lanewise(LSHR, 12).mul(nextD))
                         .add(ShortVector.fromArray(SHORTS, sums, i * LANES))
                         .intoArray(sums, i * LANES);
             }
-            if (word + LANES < words && (word + LANES) % CHUNK_WORDS != 0) continue;
+            if (word + 2 * LANES < words && (word + 2 * LANES) % CHUNK_WORDS != 0) continue;
             // A chunk ends here, so its lane sums move to the inner products.
             var correction = ShortVector.fromArray(SHORTS, corrections, word & -CHUNK_WORDS);
             for (int i = 0; i < count; i++) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 class CodeKernelTest {
 
     @ParameterizedTest
-    @ValueSource(ints = {64, 384, 512, 576, 1_536})
+    @ValueSource(ints = {64, 192, 384, 512, 576, 1_536})
     void productsAreExactForTheLargestQueriesAndDigits(int dimension) {
         var random = new Random(dimension);
         int max = CodeKernel.CODE_MAX;
