@@ -14,6 +14,7 @@ import io.lynse.engine.fieldindex.BackgroundFieldIndexer;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.warmup.IdleCpuDetector;
 import io.lynse.engine.warmup.StartupWarmUp;
 import io.lynse.model.CollectionId;
@@ -83,6 +84,7 @@ final class VectorDataset implements Dataset {
                 new BackgroundFieldIndexer(
                         () ->
                                 collections.all().stream()
+                                        .filter(VectorDataset::keepsSegments)
                                         .map(Collection::id)
                                         .filter(BlobCompanion::isOwnerId)
                                         .toList(),
@@ -224,5 +226,10 @@ final class VectorDataset implements Dataset {
         verifications.close();
         collections.close();
         flushes.close();
+    }
+
+    /** Returns false during the first graph build, which replaces every segment. */
+    private static boolean keepsSegments(Collection collection) {
+        return collection.indexState().phase() != IndexState.Phase.BUILDING;
     }
 }
