@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lynse-bench</artifactId>
   <description>Benchmarks of the engine, the write-ahead log and the HTTP layer</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lynse-http</artifactId>
   <description>The public HTTP API, shared by the shard node and the coordinator</description>

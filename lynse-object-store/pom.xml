@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lynse-object-store</artifactId>
   <description>S3 and directory stores, the bucket layout, and the rules for uploads and garbage collection</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lynse-storage</artifactId>
   <description>Write-ahead log, data directory, apply loop, checkpoints and snapshot transfer for any dataset</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lynse-tls</artifactId>
   <description>TLS and mutual TLS for the HTTP and gRPC ports, with certificate reloading</description>
