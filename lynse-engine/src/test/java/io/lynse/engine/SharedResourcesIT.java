@@ -15,7 +15,6 @@ import io.lynse.storage.directory.DirectoryLayout;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Several engines in one process, on one set of thread pools and memory budgets. */
-@Tag("smoke")
 class SharedResourcesIT {
 
     private static final int DIMENSION = 64;

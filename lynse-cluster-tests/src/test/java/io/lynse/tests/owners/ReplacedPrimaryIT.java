@@ -111,7 +111,6 @@ class ReplacedPrimaryIT {
     }
 
     @Test
-    @Tag("smoke")
     void replicaTakesOverAndOldPrimaryRejoinsAsReplica() throws Exception {
         startCoordinator();
         create("docs");
