@@ -88,10 +88,10 @@ public final class ShardQueryExecutor implements AutoCloseable {
                             snapshot.version(),
                             snapshot.lastSequence(),
                             ByteBuffer.wrap(request.clone()));
-            byte[] response = cache.get(key);
+            byte[] response = cache.get(source, key);
             if (response == null) {
                 response = admitAndRun(decoded, snapshot, deadline);
-                cache.put(key, response);
+                cache.put(source, key, response);
             }
             return response;
         } catch (QueryException failure) {

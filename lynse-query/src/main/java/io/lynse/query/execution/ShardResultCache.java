@@ -1,24 +1,37 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.EventSource;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * Caches responses by snapshot and request, and evicts the least recently used. A write changes the
- * snapshot version, so an entry never needs invalidation. Thread-safe.
+ * snapshot version, so an entry is never stale. A request for another version of a replica removes
+ * the replica's entries, because they can have no more hits. Thread-safe.
  */
 final class ShardResultCache {
-    private static final int ENTRY_BYTES = 192;
+    private static final int ENTRY_BYTES = 240;
 
     /** The buffer wraps the request, because a buffer is compared by content. */
     record Key(long version, long lastSequence, ByteBuffer request) {}
 
+    /** The version of a replica that was last requested, and the keys of its entries. */
+    private record Generation(long version, Set<Key> keys) {}
+
+    private record CachedResponse(byte[] response, Generation generation) {}
+
     private final long bytesMax;
-    private final Map<Key, byte[]> responses = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Key, CachedResponse> responses =
+            new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<EventSource, Generation> generations = new WeakHashMap<>();
     private long bytes;
     private long hits;
     private long misses;
@@ -27,25 +40,39 @@ final class ShardResultCache {
         this.bytesMax = bytesMax;
     }
 
-    synchronized byte @Nullable [] get(Key key) {
+    synchronized byte @Nullable [] get(EventSource source, Key key) {
         if (bytesMax == 0) return null;
-        byte[] response = responses.get(key);
-        if (response == null) misses++;
+        Generation previous = generations.get(source);
+        if (previous == null || previous.version != key.version) {
+            if (previous != null) List.copyOf(previous.keys).forEach(this::remove);
+            generations.put(source, new Generation(key.version, new HashSet<>()));
+        }
+        CachedResponse cached = responses.get(key);
+        if (cached == null) misses++;
         else hits++;
-        return response;
+        return cached == null ? null : cached.response;
     }
 
-    /** Ignores a response that would take more than a quarter of the cache. */
-    synchronized void put(Key key, byte[] response) {
-        if (sizeOf(key, response) > bytesMax / 4 || responses.putIfAbsent(key, response) != null)
+    /**
+     * Stores the response after a miss. Ignores it if it would take more than a quarter of the
+     * cache, or if another version of the replica has been requested since.
+     */
+    synchronized void put(EventSource source, Key key, byte[] response) {
+        Generation generation = generations.get(source);
+        if (generation == null || generation.version != key.version) return;
+        if (sizeOf(key, response) > bytesMax / 4
+                || responses.putIfAbsent(key, new CachedResponse(response, generation)) != null)
             return;
+        generation.keys.add(key);
         bytes += sizeOf(key, response);
-        Iterator<Map.Entry<Key, byte[]>> oldestFirst = responses.entrySet().iterator();
-        while (bytes > bytesMax) {
-            Map.Entry<Key, byte[]> entry = oldestFirst.next();
-            bytes -= sizeOf(entry.getKey(), entry.getValue());
-            oldestFirst.remove();
-        }
+        while (bytes > bytesMax) remove(responses.sequencedKeySet().getFirst());
+    }
+
+    private void remove(Key key) {
+        CachedResponse cached = responses.remove(key);
+        if (cached == null) return;
+        cached.generation.keys.remove(key);
+        bytes -= sizeOf(key, cached.response);
     }
 
     private static long sizeOf(Key key, byte[] response) {

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * half of the work for a chunk that a Bloom filter then excludes. Thread-safe.
  *
  * <p>The cache is direct-mapped. The chunks of a segment have consecutive keys, so segments that
- * were opened one after the other do not evict each other. Keys are never reused, so a deleted
- * segment needs no invalidation. A full cache evicts random entries, so a scan of more chunks than
- * it holds still has hits.
+ * were opened one after the other do not evict each other. Keys are never reused, so an entry
+ * is never stale. A full cache evicts random entries, so a scan of more chunks than it holds still
+ * has hits.
  */
 final class DirectoryCache {
     /** The key of a chunk whose directory is never cached. */
@@ -55,6 +55,15 @@ final class DirectoryCache {
         while (USED_BYTES.get() > BYTES_MAX)
             replace(ThreadLocalRandom.current().nextInt(SLOTS.length()), null);
         return directory;
+    }
+
+    /** Frees the entry of a chunk whose segment is closed. */
+    static void remove(SegmentChunk chunk) {
+        int slot = Math.floorMod(chunk.cacheKey(), SLOTS.length());
+        CachedDirectory cached = SLOTS.get(slot);
+        if (cached != null
+                && cached.key == chunk.cacheKey()
+                && SLOTS.compareAndSet(slot, cached, null)) USED_BYTES.addAndGet(-cached.bytes);
     }
 
     private static void replace(int slot, @Nullable CachedDirectory entry) {

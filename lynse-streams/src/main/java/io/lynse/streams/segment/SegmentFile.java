@@ -204,5 +204,7 @@ public final class SegmentFile implements AutoCloseable {
     @Override
     public void close() {
         input.close();
+        List<SegmentChunk> loaded = chunks;
+        if (loaded != null) loaded.forEach(DirectoryCache::remove);
     }
 }

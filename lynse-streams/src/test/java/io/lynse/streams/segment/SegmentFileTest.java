@@ -226,6 +226,19 @@ class SegmentFileTest {
     }
 
     @Test
+    void closingASegmentFreesItsCachedDirectories() throws IOException {
+        SegmentFile segment = write("a", batch(1, 5));
+        SegmentChunk chunk = segment.index().getFirst();
+        try (var other = SegmentFile.open(directory.resolve("a"))) {
+            ChunkDirectory cached = DirectoryCache.get(chunk, other.newFrameReader());
+            assertThat(DirectoryCache.get(chunk, other.newFrameReader())).isSameAs(cached);
+
+            segment.close();
+            assertThat(DirectoryCache.get(chunk, other.newFrameReader())).isNotSameAs(cached);
+        }
+    }
+
+    @Test
     void moreSegmentsThanChannelsStayReadableUntilTheyAreClosed() throws IOException {
         var segments = new ArrayList<>(List.of(write("a", batch(1, 5))));
         SegmentFile first = segments.getFirst();
