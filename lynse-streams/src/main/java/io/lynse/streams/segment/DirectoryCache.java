@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * half of the work for a chunk that a Bloom filter then excludes. Thread-safe.
  *
  * <p>The cache is direct-mapped. The chunks of a segment have consecutive keys, so segments that
- * were opened one after the other do not evict each other. Keys are never reused, so an entry
- * is never stale. A full cache evicts random entries, so a scan of more chunks than it holds still
- * has hits.
+ * were opened one after the other do not evict each other. Keys are never reused, so an entry is
+ * never stale. A full cache evicts random entries, so a scan of more chunks than it holds still has
+ * hits.
  */
 final class DirectoryCache {
     /** The key of a chunk whose directory is never cached. */
