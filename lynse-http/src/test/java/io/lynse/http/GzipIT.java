@@ -58,8 +58,10 @@ class GzipIT {
     }
 
     @BeforeEach
-    void emptyCollection() {
-        server.params("/required_collection", NAME + ",\"dim\":2,\"drop_if_exists\":true}");
+    void emptyCollection() throws IOException {
+        String options = NAME + ",\"dim\":2,\"drop_if_exists\":true}";
+        // A refused request of the previous test may still hold its memory.
+        params(postWhenAdmitted("/required_collection", options));
     }
 
     @ParameterizedTest
@@ -138,12 +140,7 @@ class GzipIT {
             assertThat(text(response)).contains("decompressed");
         }
         // A refused request returns its memory after its response has been sent.
-        params(
-                await().atMost(Duration.ofMinutes(1))
-                        .pollDelay(Duration.ZERO)
-                        .until(
-                                () -> post("/add", "gzip", gzip(atLimit)),
-                                response -> response.statusCode() != 429));
+        params(postWhenAdmitted("/add", atLimit));
     }
 
     @Test
@@ -155,6 +152,14 @@ class GzipIT {
 
     private static int rows() {
         return server.params("/collection_shape", NAME + "}").get("shape").get(0).asInt();
+    }
+
+    private static HttpResponse<byte[]> postWhenAdmitted(String path, String json)
+            throws IOException {
+        byte[] body = gzip(json);
+        return await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .until(() -> post(path, "gzip", body), response -> response.statusCode() != 429);
     }
 
     private static HttpResponse<byte[]> post(String path, String encoding, byte[] body) {
