@@ -6,14 +6,12 @@ import io.lynse.tls.Tls;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.Http11NioProtocol;
-import org.apache.coyote.http2.Http2Protocol;
 import org.apache.tomcat.util.threads.VirtualThreadExecutor;
 import org.jspecify.annotations.Nullable;
 
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.SocketException;
-import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -21,17 +19,6 @@ import java.util.function.Consumer;
  * the HTTP port.
  */
 public final class SeparateConnector extends Connector {
-    private static final int CALLS_PER_CONNECTION_MAX = 256;
-
-    /** Tomcat allocates twice the window for each call, so a larger one would slow small calls. */
-    private static final int WINDOW_BYTES = 128 * 1024;
-
-    /** gRPC clients close an idle connection themselves after 30 minutes. */
-    private static final Duration GRPC_IDLE_TIMEOUT = Duration.ofHours(1);
-
-    /** How long a call may wait for the next bytes, or for the client to accept them. */
-    private static final Duration GRPC_IO_TIMEOUT = Duration.ofSeconds(60);
-
     private final SeparatePort served;
     private final String flag;
     private @Nullable Consumer<String> bindFailureHandler;
@@ -62,26 +49,8 @@ public final class SeparateConnector extends Connector {
      * stopping server sends GOAWAY and completes the running calls.
      */
     public static SeparateConnector grpc(SeparatePort served, int port, String flag, Tls tls) {
-        var http2 = new Http2Protocol();
-        http2.setMaxConcurrentStreams(CALLS_PER_CONNECTION_MAX);
-        // The unread data of a queued call would block the window of the whole connection.
-        http2.setMaxConcurrentStreamExecution(CALLS_PER_CONNECTION_MAX);
-        http2.setInitialWindowSize(WINDOW_BYTES);
-        http2.setKeepAliveTimeout(GRPC_IDLE_TIMEOUT.toMillis());
-        http2.setReadTimeout(GRPC_IO_TIMEOUT.toMillis());
-        http2.setWriteTimeout(GRPC_IO_TIMEOUT.toMillis());
-        http2.setStreamReadTimeout(GRPC_IO_TIMEOUT.toMillis());
-        http2.setStreamWriteTimeout(GRPC_IO_TIMEOUT.toMillis());
-        // Pings, small frames and cancelled calls are normal in gRPC. With its defaults, Tomcat
-        // counts them as overhead and closes the connection.
-        http2.setOverheadCountFactor(0);
-        http2.setOverheadResetFactor(0);
-        http2.setOverheadDataThreshold(0);
-        http2.setOverheadWindowUpdateThreshold(0);
-        http2.setInitiatePingDisabled(true);
-        http2.setAllowSchemeMismatch(true); // A proxy may have terminated TLS.
         var connector = new SeparateConnector(new Http11NioProtocol(), served, port, flag, tls);
-        connector.addUpgradeProtocol(http2);
+        connector.addUpgradeProtocol(new GrpcProtocol());
         return connector;
     }
 
