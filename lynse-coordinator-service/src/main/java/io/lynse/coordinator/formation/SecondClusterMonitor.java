@@ -151,8 +151,8 @@ public final class SecondClusterMonitor implements AutoCloseable {
                             + other
                             + " if its own cluster has no data. Start the other nodes of its own"
                             + " cluster, so that it can check. If they have joined the other"
-                            + " cluster, restart this node with a new data_dir, and keep the old"
-                            + " directory";
+                            + " cluster or lost their data directories, restart this node with a"
+                            + " new data_dir, and keep the old directory";
             case KEEP ->
                     ("This node's cluster has data, which is kept and can be read here. The node"
                          + " rejects new rows and events. To merge the data, run 'lynse cluster"

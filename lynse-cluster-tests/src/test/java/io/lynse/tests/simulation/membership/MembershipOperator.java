@@ -85,9 +85,13 @@ final class MembershipOperator {
         }
     }
 
-    /** Returns whether a host of a second cluster has left it, and all other hosts are running. */
+    /**
+     * Returns whether a host of a second cluster has left it or has lost a group's last in-sync
+     * copy, and all other hosts are running.
+     */
     private boolean isAbandoned(ModelCluster second) {
-        return second.runningHosts().size() < second.topology().hosts().size()
+        boolean hostLeft = second.runningHosts().size() < second.topology().hosts().size();
+        return (hostLeft || second.groups.hasLostGroup())
                 && hosts().stream()
                         .allMatch(
                                 other ->

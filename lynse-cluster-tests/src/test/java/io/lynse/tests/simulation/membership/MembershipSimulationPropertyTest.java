@@ -30,6 +30,13 @@ class MembershipSimulationPropertyTest {
                 .isThrownBy(() -> MembershipSimulation.run(seed, new MembershipBug(), false));
     }
 
+    /** In this seed, a host is wiped again, and returns to the second cluster without its data. */
+    @Test
+    void aSecondClusterThatLostAGroupIsResolved() {
+        assertThatNoException()
+                .isThrownBy(() -> MembershipSimulation.run(1199504488, new MembershipBug(), false));
+    }
+
     @Test
     void runIsDeterministic() {
         assertThat(hash(1)).isEqualTo(hash(1)).isNotEqualTo(hash(2));

@@ -130,6 +130,12 @@ final class ModelGroups {
                                         .anyMatch(member -> isIntactOn(member, selected)));
     }
 
+    /** Returns whether the data directories of all in-sync members of a group are gone. */
+    boolean hasLostGroup() {
+        Predicate<MemberImage> lost = member -> member.bound() && !isIntactOn(member, _ -> true);
+        return groups().stream().anyMatch(group -> group.activeMembers().stream().allMatch(lost));
+    }
+
     /** Checks that an in-sync member of each group has all acknowledged writes. */
     void checkNoWriteLost() {
         acknowledged.forEach(
