@@ -12,7 +12,6 @@
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
   </dependencies>
 
 </project>

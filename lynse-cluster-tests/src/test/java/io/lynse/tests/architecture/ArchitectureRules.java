@@ -127,8 +127,8 @@ final class ArchitectureRules {
                         onlyIn("org.apache.lucene..", "engine", "bench.baseline"),
                         "ShardWithLucene"),
                 new ArchitectureRule(
-                        "only the metadata module uses the bucket hash library",
-                        onlyIn("org.bouncycastle..", "metadata"),
+                        "only routing uses the bucket hash library",
+                        onlyIn("org.bouncycastle..", "coordinator.routing"),
                         "CoordinatorWithBouncyCastle"),
                 new ArchitectureRule(
                         "only the metadata owners use Raft",
@@ -177,7 +177,7 @@ final class ArchitectureRules {
     private List<ArchitectureRule> purity() {
         return List.of(
                 new ArchitectureRule(
-                        "metadata is pure: records, collections and one hash",
+                        "metadata is pure: records and collections",
                         classes()
                                 .that()
                                 .resideInAPackage(layout.packagesUnder("metadata"))
@@ -193,8 +193,6 @@ final class ArchitectureRules {
                                                 "java.math",
                                                 "java.time",
                                                 "com.google.protobuf..",
-                                                "org.bouncycastle.crypto..",
-                                                "org.bouncycastle.util..",
                                                 "org.jspecify..",
                                                 layout.packagesUnder("metadata"),
                                                 layout.packagesUnder("model"),

@@ -1,6 +1,6 @@
 package io.lynse.tests.processes;
 
-import io.lynse.metadata.BucketHash;
+import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.model.CollectionName;
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;

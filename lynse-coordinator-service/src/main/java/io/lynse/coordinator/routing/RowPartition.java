@@ -1,6 +1,5 @@
 package io.lynse.coordinator.routing;
 
-import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.Ids;

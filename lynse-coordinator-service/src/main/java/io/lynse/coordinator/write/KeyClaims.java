@@ -1,9 +1,9 @@
 package io.lynse.coordinator.write;
 
+import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseException;
-import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.Deadline;

@@ -3,11 +3,11 @@ package io.lynse.coordinator.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;

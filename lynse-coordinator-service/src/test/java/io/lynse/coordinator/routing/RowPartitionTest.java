@@ -2,7 +2,6 @@ package io.lynse.coordinator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;

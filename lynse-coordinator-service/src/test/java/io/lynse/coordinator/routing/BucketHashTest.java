@@ -1,4 +1,4 @@
-package io.lynse.metadata;
+package io.lynse.coordinator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.lynse.metadata;
+package io.lynse.coordinator.routing;
 
 import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
