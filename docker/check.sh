@@ -3,6 +3,7 @@
 # - Builds both images and starts the cluster.
 # - Loads the sample through a coordinator, and compares search results with the exact results.
 # - Runs the README's first searches, and checks that Prometheus scrapes every target.
+# - Searches text that is not ASCII, which needs the trimmed ICU library.
 # - Restarts a shard node, and checks that its data is intact.
 # - Makes primaries fail while clients read.
 # - Restarts all containers, and then removes them.
@@ -65,6 +66,7 @@ python3 docker/check_sample.py http://127.0.0.1:7637 load search
 python3 docker/check_sample.py http://127.0.0.1:7642 search
 python=$(lynse-cluster-tests/python/client.sh) || [ $? = 75 ]
 python3 docker/check_readme.py ${python:+"$python"}
+python3 docker/check_text.py http://127.0.0.1:7637
 python3 docker/check_prometheus.py http://127.0.0.1:9090 6
 mapfile -t containers < <(compose ps -q)
 docker stats --no-stream --format '{{.Name}} {{.MemUsage}}' "${containers[@]}" |

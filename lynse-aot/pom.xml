@@ -8,7 +8,7 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>lynse-aot</artifactId>
-  <description>The training run that creates the services' ahead-of-time (AOT) caches</description>
+  <description>Steps that prepare a service ahead of time (AOT): the training run for its caches, and the trimming of its libraries</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
