@@ -412,6 +412,7 @@ abstract class LokiApiContract {
                                 new byte[0]),
                 400,
                 "X-Scope-OrgID");
+        assertError(client().send("label/a%5Cb/values"), 400, "Invalid URI");
         assertError(client().send("rules/team"), 404, "rules API");
         assertError(client().api().postJson(LokiClient.PREFIX + "delete", ""), 404, "delete API");
         assertError(

@@ -62,11 +62,20 @@ public final class LogErrors {
     /** Returns whether the request is under {@code /api/v1} or has an {@link ErrorFormat}. */
     public static boolean appliesTo(HttpServletRequest request) {
         if (SeparatePort.of(request) != null) return false;
-        if (request.getAttribute(ErrorFormat.ATTRIBUTE) != null) return true;
+        return formatOf(request) != null || isUnder(PREFIX, request);
+    }
+
+    private static @Nullable ErrorFormat formatOf(HttpServletRequest request) {
+        if (request.getAttribute(ErrorFormat.ATTRIBUTE) instanceof ErrorFormat format)
+            return format;
+        return isUnder(LokiErrorFormat.PREFIX, request) ? new LokiErrorFormat() : null;
+    }
+
+    private static boolean isUnder(String prefix, HttpServletRequest request) {
         String path = request.getRequestURI(); // null if Tomcat could not parse the request line
         return path != null
-                && path.startsWith(PREFIX)
-                && (path.length() == PREFIX.length() || path.charAt(PREFIX.length()) == '/');
+                && path.startsWith(prefix)
+                && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
     }
 
     /** Returns the exception for a missing or invalid parameter. */
@@ -218,7 +227,8 @@ public final class LogErrors {
             throws IOException {
         response.resetBuffer();
         setHeaders(response, error);
-        if (request.getAttribute(ErrorFormat.ATTRIBUTE) instanceof ErrorFormat format) {
+        ErrorFormat format = formatOf(request);
+        if (format != null) {
             format.send(request, response, error);
             return;
         }

@@ -1,9 +1,7 @@
 package io.lynse.http.loki;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.http.codec.JsonOut;
-import io.lynse.http.error.LogErrors;
 import io.lynse.query.logql.Series;
 
 import jakarta.servlet.http.HttpServletResponse;
@@ -29,19 +27,6 @@ final class LokiResponses {
 
     static void sendData(HttpServletResponse response, Object data) throws IOException {
         send(response, object("status", "success", "data", data));
-    }
-
-    /** Loki's errors are plain text, and every rejected query has status 400. */
-    static void sendError(HttpServletResponse response, LogErrors.LogError error)
-            throws IOException {
-        String text =
-                error.suggestion() == null
-                        ? error.message()
-                        : error.message().replaceFirst("\\.$", "") + ". " + error.suggestion();
-        response.setStatus(error.status() == 422 ? 400 : error.status());
-        response.setContentType("text/plain; charset=utf-8");
-        response.setHeader("X-Content-Type-Options", "nosniff");
-        response.getOutputStream().write((text + "\n").getBytes(UTF_8));
     }
 
     static Map<String, Object> object(

@@ -1,6 +1,5 @@
 package io.lynse.http.loki;
 
-import io.lynse.http.error.ErrorFormat;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.routetable.RouteSource;
 import io.lynse.query.api.LogQueries;
@@ -34,20 +33,6 @@ public class LokiRoutes {
         return new LokiQueries(new LogQl(queries), gate);
     }
 
-    /** Runs before the API key is checked, so that every error has Loki's format. */
-    @Bean
-    FilterRegistrationBean<Filter> lokiErrorFilter() {
-        ErrorFormat format = (_, response, error) -> LokiResponses.sendError(response, error);
-        return register(
-                (request, response, chain) -> {
-                    // The push route has its own format.
-                    if (request.getAttribute(ErrorFormat.ATTRIBUTE) == null)
-                        request.setAttribute(ErrorFormat.ATTRIBUTE, format);
-                    chain.doFilter(request, response);
-                },
-                2);
-    }
-
     @Bean
     RouteSource unsupportedLokiRoutes() {
         return () -> List.of(UnsupportedRoutes.ROUTE);
@@ -56,12 +41,8 @@ public class LokiRoutes {
     /** Runs after the API key is checked. */
     @Bean
     FilterRegistrationBean<Filter> unsupportedLokiRoutesFilter() {
-        return register(new UnsupportedRoutes(), 5);
-    }
-
-    private static FilterRegistrationBean<Filter> register(Filter filter, int position) {
-        var registration = new FilterRegistrationBean<>(filter);
-        registration.setOrder(Ordered.HIGHEST_PRECEDENCE + position);
+        var registration = new FilterRegistrationBean<Filter>(new UnsupportedRoutes());
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 5);
         registration.addUrlPatterns(PREFIX + "*");
         return registration;
     }
