@@ -65,7 +65,14 @@ final class GraphMemory {
     private long heapBytes;
     private long refusals;
 
-    private record Size(long offHeap, long heap) {}
+    /** The bytes that graphs take from each budget. */
+    record Size(long offHeap, long heap) {
+        static final Size ZERO = new Size(0, 0);
+
+        Size plus(Size other) {
+            return new Size(offHeap + other.offHeap, heap + other.heap);
+        }
+    }
 
     /** A share of the budgets, with the memory that was allocated for it. */
     final class Lease implements AutoCloseable {
@@ -82,8 +89,8 @@ final class GraphMemory {
             return codes;
         }
 
-        long offHeapBytes() {
-            return size.offHeap;
+        Size size() {
+            return size;
         }
 
         @Override
@@ -131,7 +138,7 @@ final class GraphMemory {
         if (!allowsCodes || !GraphCodes.supports(spec.metric())) return null;
         long bytes = GraphCodes.bytes(vectors.size(), vectors.dimension());
         var excess = new Size(Math.max(0, bytes - buildBytesMax), 0);
-        if (excess.offHeap > 0 && !reserve(excess, 0)) {
+        if (excess.offHeap > 0 && !reserve(excess, Size.ZERO)) {
             log.atWarn()
                     .addKeyValue("rows", vectors.size())
                     .addKeyValue("bytes", bytes)
@@ -153,13 +160,13 @@ final class GraphMemory {
     /**
      * Loads a segment's graph on the calling thread, if it fits. Failures are only logged.
      *
-     * @param replacedBytes the off-heap memory of the graphs that this one replaces. They serve
-     *     searches until the load ends, so the budget can be exceeded by this much.
+     * @param replaced the memory of the graphs that this one replaces. They serve searches until
+     *     the load ends, so the budgets can be exceeded by this much.
      */
-    void load(LeafReader segment, long replacedBytes, IORunnable checkAborted) {
+    void load(LeafReader segment, Size replaced, IORunnable checkAborted) {
         GraphReader graph = loadableGraph(segment);
         if (graph != null && graph.tryBeginLoad(this, segment))
-            load(segment, graph, replacedBytes, checkAborted);
+            load(segment, graph, replaced, checkAborted);
     }
 
     /** Starts to load a segment's graph, unless it is loaded or does not fit. Does not block. */
@@ -167,7 +174,7 @@ final class GraphMemory {
         GraphReader graph = loadableGraph(segment);
         if (graph == null || !graph.tryBeginLoad(this, segment)) return;
         Size size = size(segment, graph.spec());
-        if (!fits(size, 0)) {
+        if (!fits(size, Size.ZERO)) {
             refuse(segment, graph, size);
             return;
         }
@@ -193,7 +200,7 @@ final class GraphMemory {
             return;
         }
         try (AutoCloseable _ = segment::decRef) {
-            load(segment, graph, 0, () -> abortIfUnused(segment, graph.latestSegment()));
+            load(segment, graph, Size.ZERO, () -> abortIfUnused(segment, graph.latestSegment()));
         } catch (Exception failure) {
             log.atWarn()
                     .addKeyValue("segment", segment)
@@ -210,9 +217,9 @@ final class GraphMemory {
     }
 
     private void load(
-            LeafReader segment, GraphReader graph, long replacedBytes, IORunnable checkAborted) {
+            LeafReader segment, GraphReader graph, Size replaced, IORunnable checkAborted) {
         Size size = size(segment, graph.spec());
-        if (!reserve(size, replacedBytes)) {
+        if (!reserve(size, replaced)) {
             refuse(segment, graph, size);
             return;
         }
@@ -318,13 +325,13 @@ final class GraphMemory {
                 + " MiB";
     }
 
-    private synchronized boolean fits(Size size, long replacedBytes) {
-        return offHeapBytes - replacedBytes + size.offHeap <= offHeapBytesMax
-                && heapBytes + size.heap <= heapBytesMax;
+    private synchronized boolean fits(Size size, Size replaced) {
+        return offHeapBytes - replaced.offHeap + size.offHeap <= offHeapBytesMax
+                && heapBytes - replaced.heap + size.heap <= heapBytesMax;
     }
 
-    private synchronized boolean reserve(Size size, long replacedBytes) {
-        if (!fits(size, replacedBytes)) return false;
+    private synchronized boolean reserve(Size size, Size replaced) {
+        if (!fits(size, replaced)) return false;
         offHeapBytes += size.offHeap;
         heapBytes += size.heap;
         return true;

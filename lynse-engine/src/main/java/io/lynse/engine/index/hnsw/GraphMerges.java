@@ -122,7 +122,7 @@ public final class GraphMerges {
         config.setMergePolicy(policy);
         // Lucene publishes a merged segment after the warmer, so its first search is already fast.
         config.setMergedSegmentWarmer(
-                segment -> builds.memory().load(segment, replacedBytes(), this::checkAborted));
+                segment -> builds.memory().load(segment, replacedSize(), this::checkAborted));
     }
 
     /** Starts to load the reader's graphs that searches will use. Does not block. */
@@ -167,14 +167,14 @@ public final class GraphMerges {
     }
 
     /** Returns the memory of the loaded graphs that the running graph merge replaces. */
-    private long replacedBytes() {
+    private GraphMemory.Size replacedSize() {
         GraphMerge running = proposed;
-        if (running == null) return 0;
+        if (running == null) return GraphMemory.Size.ZERO;
         return running.segments.stream()
                 .map(source -> published.get(source.info.name))
                 .filter(Objects::nonNull)
-                .mapToLong(GraphReader::loadedBytes)
-                .sum();
+                .map(GraphReader::loadedSize)
+                .reduce(GraphMemory.Size.ZERO, GraphMemory.Size::plus);
     }
 
     private void checkAborted() throws IOException {

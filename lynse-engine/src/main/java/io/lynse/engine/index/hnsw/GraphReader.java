@@ -152,10 +152,10 @@ final class GraphReader extends KnnVectorsReader {
         return refusal;
     }
 
-    /** Returns the off-heap memory of the loaded graph, or 0. */
-    long loadedBytes() {
+    /** Returns the memory of the loaded graph, which is zero before the load. */
+    GraphMemory.Size loadedSize() {
         GraphMemory.Lease held = lease;
-        return held == null ? 0 : held.offHeapBytes();
+        return held == null ? GraphMemory.Size.ZERO : held.size();
     }
 
     void refuseLoad(String reason) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.Links;
+import io.lynse.engine.index.hnsw.GraphMemory.Size;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
@@ -87,7 +88,7 @@ class GraphFilesIT {
         try (DirectoryReader reader =
                 DirectoryReader.open(segment(new LuceneWriterFormat(), rows))) {
             LeafReader segment = reader.leaves().getFirst().reader();
-            memory.load(segment, 0, () -> {});
+            memory.load(segment, Size.ZERO, () -> {});
             assertThat(GraphSearch.isLoaded(segment)).isTrue();
             assertThat(graphReader(reader).readLinks(Arena.ofAuto(), () -> {}).entry())
                     .isEqualTo(graphReader(reader).graph().entryNode());
@@ -107,8 +108,8 @@ class GraphFilesIT {
         try (DirectoryReader reader = DirectoryReader.open(stored)) {
             LeafReader segment = reader.leaves().getFirst().reader();
             try (DirectoryReader other = DirectoryReader.open(stored)) {
-                memory.load(other.leaves().getFirst().reader(), 0, () -> {});
-                memory.load(segment, 0, () -> {});
+                memory.load(other.leaves().getFirst().reader(), Size.ZERO, () -> {});
+                memory.load(segment, Size.ZERO, () -> {});
                 assertThat(GraphSearch.isLoaded(segment)).isFalse();
             }
             assertThat(GraphSearch.candidates(segment, rows.get(7), 64, 1, null, ROWS)).contains(7);
@@ -117,15 +118,16 @@ class GraphFilesIT {
     }
 
     @Test
-    void graphMayExceedTheBudgetByTheGraphThatItReplaces() throws IOException {
+    void graphMayExceedBothBudgetsByTheGraphThatItReplaces() throws IOException {
         Directory stored = segment(new LuceneWriterFormat(4), rows());
-        GraphMemory memory = memory(graphBytes());
+        long heapBytes = Links.heapBytes(ROWS, SPEC.m()) - Links.levelZeroBytes(ROWS, SPEC.m());
+        var memory = new GraphMemory(graphBytes(), heapBytes, Long.MAX_VALUE, true);
         try (DirectoryReader replaced = DirectoryReader.open(stored);
                 DirectoryReader reader = DirectoryReader.open(stored)) {
-            memory.load(replaced.leaves().getFirst().reader(), 0, () -> {});
+            memory.load(replaced.leaves().getFirst().reader(), Size.ZERO, () -> {});
             LeafReader segment = reader.leaves().getFirst().reader();
 
-            memory.load(segment, graphReader(replaced).loadedBytes(), () -> {});
+            memory.load(segment, graphReader(replaced).loadedSize(), () -> {});
 
             assertThat(GraphSearch.isLoaded(segment)).isTrue();
         }
@@ -245,7 +247,7 @@ class GraphFilesIT {
     private static int[] loadAndSearch(Directory directory, float[] query) throws IOException {
         try (DirectoryReader reader = DirectoryReader.open(directory)) {
             LeafReader segment = reader.leaves().getFirst().reader();
-            memory(Long.MAX_VALUE).load(segment, 0, () -> {});
+            memory(Long.MAX_VALUE).load(segment, Size.ZERO, () -> {});
             assertThat(GraphSearch.isLoaded(segment)).isTrue();
             return Objects.requireNonNull(
                     GraphSearch.candidates(segment, query, 64, 10, null, ROWS));
