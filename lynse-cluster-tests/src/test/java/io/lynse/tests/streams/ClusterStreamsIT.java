@@ -229,6 +229,10 @@ class ClusterStreamsIT {
     @Order(8)
     @Tag("long")
     void retriesWithoutAKeyWhileAGroupIsDownStoreEachEventOnce() throws IOException {
+        // The earlier tests that stop these nodes run in another tier.
+        nodes.stop(0);
+        nodes.stop(1);
+        StreamCoordinators.awaitStatus(leader.api(), "down");
         List<Long> numbers = NumberedEvents.numbers(0, 100);
         Map<String, String> syslogNg = Map.of("User-Agent", "syslog-ng 3.38");
         NumberedEvents items = via(leader, "items");
