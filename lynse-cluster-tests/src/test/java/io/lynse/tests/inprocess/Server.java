@@ -66,6 +66,7 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
                 api(host, port));
     }
 
+    /** Starts a coordinator that writes its snapshots beside its cache. */
     public static Server coordinator(Path clusterJson, Path cache) {
         int port = FreePorts.find(1).getFirst();
         Api api = api(LOOPBACK, port);
@@ -82,7 +83,13 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
                         TIMEOUT);
         var application =
                 ServiceApplication.of(
-                        new ServeOptions(), CoordinatorNode.class, Map.of("server.port", port));
+                        new ServeOptions(),
+                        CoordinatorNode.class,
+                        Map.of(
+                                "server.port",
+                                port,
+                                "lynse.snapshot-root",
+                                cache.resolveSibling("snapshots").toString()));
         return new Server(CoordinatorNode.start(application, settings), api);
     }
 
