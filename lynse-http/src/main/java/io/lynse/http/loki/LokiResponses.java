@@ -1,6 +1,5 @@
 package io.lynse.http.loki;
 
-
 import io.lynse.http.codec.JsonOut;
 import io.lynse.query.logql.Series;
 
