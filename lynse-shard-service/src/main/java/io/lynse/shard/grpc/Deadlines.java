@@ -10,6 +10,7 @@ import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  * forever. Health checks and reflection are exempt, because tools may not set a deadline.
  */
 final class Deadlines implements ServerInterceptor {
+
+    private static final LynseError CANCELLED =
+            new LynseError.DeadlineExceeded("the caller cancelled the call");
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -36,9 +40,10 @@ final class Deadlines implements ServerInterceptor {
      * then ends soon after its caller has given up, or its member has stopped.
      */
     static Deadline untilCancelled() {
-        Context call = Context.current();
-        long atNanos = current().atNanos();
-        return new Deadline(atNanos, () -> call.isCancelled() ? atNanos : System.nanoTime());
+        var control = new QueryControl();
+        Deadline deadline = current().controlledBy(control);
+        Context.current().addListener(_ -> control.cancel(CANCELLED), Runnable::run);
+        return deadline;
     }
 
     /**

@@ -1,0 +1,98 @@
+package io.lynse.model;
+
+import io.lynse.error.LynseError;
+import io.lynse.memory.MemoryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Cancels one query on this process, and reports the memory that the query holds. The query's
+ * {@link Deadline} carries it, and expires when the query is cancelled. Code that computes
+ * therefore only checks its deadline. Code that blocks also registers with {@link #onCancel}.
+ *
+ * <p>Cancellation never interrupts a thread, because an interrupt closes file channels.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class QueryControl {
+
+    /** The control of work that cannot be cancelled. It keeps no listeners and no shares. */
+    public static final QueryControl NONE = new QueryControl();
+
+    private final List<Runnable> listeners = new ArrayList<>(0);
+    private final List<MemoryBudget.Share> shares = new ArrayList<>(0);
+    private volatile @Nullable LynseError reason;
+
+    /** Removes a listener or a share. */
+    public interface Registration extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /**
+     * Cancels the query, and runs the listeners on this thread.
+     *
+     * @param why the error for the query's client
+     * @return false if the query was already cancelled, or cannot be cancelled
+     */
+    public boolean cancel(LynseError why) {
+        List<Runnable> waiting;
+        synchronized (this) {
+            if (this == NONE || reason != null) return false;
+            reason = why;
+            waiting = List.copyOf(listeners);
+            listeners.clear();
+        }
+        waiting.forEach(Runnable::run);
+        return true;
+    }
+
+    public boolean isCancelled() {
+        return reason != null;
+    }
+
+    /** Returns why the query was cancelled, or null if it was not. */
+    public @Nullable LynseError reason() {
+        return reason;
+    }
+
+    /**
+     * Runs a listener when the query is cancelled, or at once if it already is.
+     *
+     * @param listener must not block or throw
+     */
+    public Registration onCancel(Runnable listener) {
+        if (this == NONE) return () -> {};
+        synchronized (this) {
+            if (reason == null) {
+                listeners.add(listener);
+                return () -> remove(listeners, listener);
+            }
+        }
+        listener.run();
+        return () -> {};
+    }
+
+    /** Counts a share of a memory budget toward {@link #memoryBytes}. */
+    public Registration track(MemoryBudget.Share share) {
+        if (this == NONE) return () -> {};
+        synchronized (this) {
+            shares.add(share);
+        }
+        return () -> remove(shares, share);
+    }
+
+    /** Returns the bytes that the tracked shares hold now. */
+    public synchronized long memoryBytes() {
+        long bytes = 0;
+        for (MemoryBudget.Share share : shares) bytes += share.bytes();
+        return bytes;
+    }
+
+    private synchronized <T> void remove(List<T> list, T element) {
+        list.remove(element);
+    }
+}
