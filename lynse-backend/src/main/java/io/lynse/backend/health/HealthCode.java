@@ -31,6 +31,8 @@ public enum HealthCode {
     ALERT_DELIVERY_FAILED,
     /** The responding node could not open a port for syslog or for OTLP over gRPC. */
     LISTENER_FAILED,
+    /** The latest run of a periodic task ended with an unexpected exception. */
+    BACKGROUND_TASK_FAILED,
     /** The response comes from a shard node, which does not observe the rest of its cluster. */
     LOCAL_VIEW;
 

@@ -17,10 +17,10 @@ record Layout(String root) {
 
     /**
      * The packages that every module may use: the types that both services share, request memory,
-     * file permissions, text and network checks.
+     * file permissions, text, network checks and periodic tasks.
      */
     static final Set<String> PROTO =
-            Set.of("model", "error", "wire", "memory", "files", "text", "net");
+            Set.of("model", "error", "wire", "memory", "files", "text", "net", "task");
 
     /**
      * Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are

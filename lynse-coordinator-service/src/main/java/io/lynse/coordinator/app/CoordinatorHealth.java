@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.backend.health.HealthReport;
+import io.lynse.backend.health.TaskProblems;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -47,6 +48,7 @@ class CoordinatorHealth {
                                     reported,
                                     restores.progress().orElse(null),
                                     monitor == null ? status.peerVersions() : Map.of());
+                    report = TaskProblems.addTo(report, logSettings.taskFailures());
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));
                 });

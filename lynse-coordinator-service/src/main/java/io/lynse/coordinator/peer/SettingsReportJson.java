@@ -1,6 +1,7 @@
 package io.lynse.coordinator.peer;
 
 import io.lynse.maintenance.retention.SettingsReport;
+import io.lynse.task.TaskFailure;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,6 +22,11 @@ public final class SettingsReportJson {
         if (report.partitionCount() != null) out.put("partition_count", report.partitionCount());
         if (report.retentionClockMillis() != null)
             out.put("retention_clock_millis", report.retentionClockMillis());
+        for (TaskFailure failure : report.taskFailures())
+            out.withArray("task_failures")
+                    .addObject()
+                    .put("task", failure.task())
+                    .put("exception", failure.exception());
         return JsonMapper.shared().writeValueAsBytes(out);
     }
 
@@ -36,6 +42,14 @@ public final class SettingsReportJson {
                 in.required("clock_millis").longValue(),
                 in.has("retention_clock_millis")
                         ? in.path("retention_clock_millis").longValue()
-                        : null);
+                        : null,
+                in.path("task_failures")
+                        .valueStream()
+                        .map(
+                                each ->
+                                        new TaskFailure(
+                                                each.required("task").stringValue(),
+                                                each.required("exception").stringValue()))
+                        .toList());
     }
 }

@@ -17,6 +17,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,7 +68,8 @@ public final class HostMonitor implements AutoCloseable {
     private final ShardClients shards;
     private final ClusterHealth health;
     private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
-    private final PeriodicTask task = new PeriodicTask("lynse-hosts", POLL_INTERVAL, this::pollAll);
+    private final PeriodicTask task =
+            PeriodicTask.atFixedRate("lynse-hosts", POLL_INTERVAL, this::pollAll);
 
     /** Only the polling thread uses this field. */
     private final StallDetector stalls = new StallDetector();
@@ -88,7 +90,7 @@ public final class HostMonitor implements AutoCloseable {
      */
     public void start() {
         Topology _ = PlacementView.topologyOf(authority.image());
-        task.start();
+        task.startNow();
     }
 
     /** Returns the latest local image with the latest observations. Never blocks. */
@@ -142,7 +144,7 @@ public final class HostMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        task.stop();
+        task.closeAndWait(POLL_TIMEOUT);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
 import io.lynse.model.Deadline;
+import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,8 @@ public final class PlacementLoop implements AutoCloseable {
     private final LeaderCommands commands;
     private final SwitchoverService switchovers;
     private final MinActiveMembersService minimum;
-    private final PeriodicTask task = new PeriodicTask("lynse-placement", INTERVAL, this::runOnce);
+    private final PeriodicTask task =
+            PeriodicTask.atFixedRate("lynse-placement", INTERVAL, this::runOnce);
 
     /** The end of the backoff of each failed action. Only the loop's thread accesses it. */
     private final Map<PlacementAction, Deadline> backoffs = new HashMap<>();
@@ -56,12 +58,12 @@ public final class PlacementLoop implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        task.startNow();
     }
 
     @Override
     public void close() {
-        task.stop();
+        task.closeAndWait(ACTION_TIMEOUT);
     }
 
     private void runOnce() {
@@ -86,7 +88,7 @@ public final class PlacementLoop implements AutoCloseable {
     }
 
     private boolean isLeader() {
-        return !task.isStopped() && leadership.heldLease().isPresent();
+        return !task.isClosed() && leadership.heldLease().isPresent();
     }
 
     private void execute(PlacementAction action, Deadline deadline) {

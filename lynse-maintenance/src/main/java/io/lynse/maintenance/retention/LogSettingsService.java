@@ -8,6 +8,8 @@ import io.lynse.model.Deadline;
 import io.lynse.model.LogSettings;
 import io.lynse.model.RetentionRule;
 import io.lynse.model.StreamPattern;
+import io.lynse.task.PeriodicTask;
+import io.lynse.task.TaskFailure;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,9 +19,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -40,7 +44,8 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
     private final String node;
     private final LogApiSettings own;
     private final RetentionClockFile file;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-log-settings", SURVEY_INTERVAL, this::runOnce);
     private volatile TimedSurvey latest;
     private volatile @Nullable RetentionClock clock;
     private volatile boolean updatedWithStreams;
@@ -67,7 +72,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
     }
 
     public void start() {
-        Thread.ofVirtual().name("lynse-log-settings").start(this::run);
+        task.start();
     }
 
     public SettingsReport report() {
@@ -77,7 +82,8 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                 own.retention(),
                 own.partitionCount(),
                 System.currentTimeMillis(),
-                known == null ? null : known.millis());
+                known == null ? null : known.millis(),
+                PeriodicTask.failures());
     }
 
     @Override
@@ -140,6 +146,15 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         if (known == null || !deployment.expiresRows()) return Optional.empty();
         return Optional.of(
                 Instant.ofEpochMilli(known.cutoffMillis(latest.survey(), Duration.ZERO)));
+    }
+
+    /** Returns the failing background tasks of this node and of the surveyed ones, by node. */
+    public Map<String, List<TaskFailure>> taskFailures() {
+        var byNode = new TreeMap<String, List<TaskFailure>>();
+        latest.survey().reports().forEach(each -> byNode.put(each.node(), each.taskFailures()));
+        // The survey is stale if its own task fails.
+        byNode.put(node, PeriodicTask.failures());
+        return byNode;
     }
 
     public RetentionStatus status() {
@@ -271,21 +286,9 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         return after;
     }
 
-    private void run() {
-        try {
-            while (!closed.await(SURVEY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
-                try {
-                    refresh();
-                    update();
-                } catch (RuntimeException unexpected) {
-                    log.atError()
-                            .setCause(unexpected)
-                            .log("unexpected error in the log settings loop");
-                }
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+    private void runOnce() {
+        refresh();
+        update();
     }
 
     private SettingsSurvey refresh() {
@@ -297,7 +300,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
     private void update() {
         lock.lock();
         try {
-            if (closed.getCount() == 0) return;
+            if (task.isClosed()) return;
             boolean hasStreams = deployment.hasStreams();
             SettingsSurvey survey = latest.survey();
             advanceClock(survey, hasStreams);
@@ -369,7 +372,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
 
     @Override
     public void close() {
-        closed.countDown();
+        task.close();
         lock.lock();
         try {
             RetentionClock known = clock;

@@ -1,11 +1,15 @@
 package io.lynse.maintenance.retention;
 
+import io.lynse.task.TaskFailure;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
- * One node's own settings and clocks. A node's file stands for its flags and variables too.
+ * One node's own settings, clocks and failing background tasks. A node's file stands for its flags
+ * and variables too.
  *
  * @param retention null if the file does not set it
  * @param partitionCount null if the file does not set it
@@ -17,4 +21,20 @@ public record SettingsReport(
         @Nullable Duration retention,
         @Nullable Integer partitionCount,
         long clockMillis,
-        @Nullable Long retentionClockMillis) {}
+        @Nullable Long retentionClockMillis,
+        List<TaskFailure> taskFailures) {
+
+    public SettingsReport {
+        taskFailures = List.copyOf(taskFailures);
+    }
+
+    /** Creates a report without failing tasks. */
+    public SettingsReport(
+            String node,
+            @Nullable Duration retention,
+            @Nullable Integer partitionCount,
+            long clockMillis,
+            @Nullable Long retentionClockMillis) {
+        this(node, retention, partitionCount, clockMillis, retentionClockMillis, List.of());
+    }
+}

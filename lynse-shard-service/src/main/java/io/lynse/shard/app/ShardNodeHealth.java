@@ -1,6 +1,7 @@
 package io.lynse.shard.app;
 
 import io.lynse.backend.health.HealthReport;
+import io.lynse.backend.health.TaskProblems;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
 import io.lynse.http.health.HealthController;
@@ -48,6 +49,7 @@ class ShardNodeHealth {
                                             member.uploader().report().orElse(null),
                                             restore.progress().orElse(null))
                                     .report();
+                    report = TaskProblems.addTo(report, logSettings.taskFailures());
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));
                 });

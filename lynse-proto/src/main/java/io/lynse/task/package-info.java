@@ -1,0 +1,5 @@
+/** Periodic background work that survives an exception and reports it. */
+@NullMarked
+package io.lynse.task;
+
+import org.jspecify.annotations.NullMarked;
