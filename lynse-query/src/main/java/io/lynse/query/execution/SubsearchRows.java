@@ -6,6 +6,8 @@ import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 import io.lynse.query.syntax.Subquery;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,54 @@ final class SubsearchRows {
                         + limit
                         + ".",
                 "End it with | fields NAME, narrow its search, or use join or stats instead.");
+    }
+
+    /**
+     * Refuses rows with which a deletion would match more than equal values. The messages quote no
+     * value, because a value can be the secret that is to be deleted.
+     *
+     * @param resultColumns the columns that the subquery reported after it had run
+     */
+    void requireLiteralValues(List<String> resultColumns) {
+        if (subquery.isProbe() || rows.isEmpty()) return;
+        List<String> columns = resultColumns.isEmpty() ? subquery.columns() : resultColumns;
+        if (columns.isEmpty())
+            throw refused("does not name its columns", "End it with | fields NAME.");
+        for (String column : columns) {
+            if (column.equals("search") || column.equals("query")) {
+                throw refused(
+                        "has the column '" + column + "', whose values would be read as searches",
+                        "Remove format and return $FIELD. To compare a field of this name, rename"
+                                + " the column and write FIELD IN [search ...].");
+            }
+            for (Map<String, Object> row : rows) requireLiteralValue(column, row.get(column));
+        }
+    }
+
+    private void requireLiteralValue(String column, @Nullable Object value) {
+        if (value == null) {
+            throw refused(
+                    "has a row without a value to compare in the column '" + column + "'",
+                    "Check the spelling, or add | where isnotnull(FIELD) to the subsearch. _time"
+                            + " and _raw are compared only as the single column.");
+        }
+        for (Object element : value instanceof List<?> list ? list : List.of(value)) {
+            String text = String.valueOf(element);
+            if (text.isBlank() || text.contains("*")) {
+                throw refused(
+                        "has a blank value or a value with * in the column '" + column + "'",
+                        "Exclude that row from the subsearch. Then delete its events with"
+                                + " | where FIELD = \"VALUE\", which has no wildcards.");
+            }
+        }
+    }
+
+    private QueryException refused(String problem, String suggestion) {
+        return new QueryException(
+                QueryException.Code.INVALID_QUERY,
+                "Nothing was deleted, because the subsearch at position %d %s."
+                        .formatted(subquery.position(), problem),
+                suggestion);
     }
 
     List<Map<String, Object>> toList() {
