@@ -142,6 +142,22 @@ class OtlpGrpcPortIT {
     }
 
     @Test
+    void aResourceThatExpandsBeyondTheLimitIsRefused() {
+        var request = ExportLogsServiceRequest.newBuilder();
+        var logs = request.addResourceLogsBuilder();
+        logs.getResourceBuilder()
+                .addAttributesBuilder()
+                .setKey("k")
+                .getValueBuilder()
+                .setStringValue("x".repeat(100_000));
+        var scope = logs.addScopeLogsBuilder();
+        for (int i = 0; i < 1200; i++) scope.addLogRecordsBuilder();
+
+        assertThat(writer.status(EXPORT, "", request.build().toByteArray()))
+                .isEqualTo(Code.RESOURCE_EXHAUSTED);
+    }
+
+    @Test
     void thePortServesNoRouteOfTheHttpPort() throws IOException {
         var call =
                 (HttpURLConnection)

@@ -2,6 +2,8 @@ package io.lynse.http.grpc;
 
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.limit.GzipStream;
+import io.lynse.http.limit.ParsePacer;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.wire.GrpcWeb;
@@ -13,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
@@ -26,8 +27,6 @@ import java.util.zip.ZipException;
 public final class GrpcRequests {
     static final String CONTENT_TYPE = "application/grpc";
     static final int PREFIX_BYTES = 5;
-
-    private static final int GZIP_BUFFER_BYTES = 16 * 1024;
 
     private GrpcRequests() {}
 
@@ -92,7 +91,7 @@ public final class GrpcRequests {
                             + encoding
                             + ". Send the message uncompressed or compressed with gzip.");
         }
-        try (var decompressed = new BoundedGzipStream(message, bytesMax)) {
+        try (var decompressed = new BoundedGzipStream(message, bytesMax, ParsePacer.of(request))) {
             return BinaryRequest.readAll(decompressed, -1, memory);
         } catch (ZipException | EOFException corrupt) {
             throw invalid("the message is not valid gzip: " + corrupt.getMessage());
@@ -112,33 +111,42 @@ public final class GrpcRequests {
                 "The message is larger than the limit of " + bytesMax + " bytes.");
     }
 
-    private static final class BoundedGzipStream extends GZIPInputStream {
+    private static final class BoundedGzipStream extends GzipStream {
         private final long bytesMax;
+        private final ParsePacer pacer;
         private long total;
 
-        BoundedGzipStream(ByteBuffer compressed, long bytesMax) throws IOException {
-            super(new BufferStream(compressed), GZIP_BUFFER_BYTES);
+        BoundedGzipStream(ByteBuffer compressed, long bytesMax, ParsePacer pacer)
+                throws IOException {
+            super(new BufferStream(compressed, pacer));
+            this.pacer = pacer;
             this.bytesMax = bytesMax;
         }
 
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
-            int read = super.read(target, offset, length);
-            total += Math.max(0, read);
+            // At the end of a member, the superclass calls this method again for the same bytes.
+            long totalBefore = total;
+            int read = super.read(target, offset, Math.min(length, ParsePacer.STEP_BYTES));
+            total = totalBefore + Math.max(0, read);
             if (total > bytesMax) throw tooLarge(bytesMax);
+            pacer.advance(Math.max(0, read));
             return read;
         }
     }
 
     private static final class BufferStream extends InputStream {
         private final ByteBuffer bytes;
+        private final ParsePacer pacer;
 
-        BufferStream(ByteBuffer bytes) {
+        BufferStream(ByteBuffer bytes, ParsePacer pacer) {
+            this.pacer = pacer;
             this.bytes = bytes;
         }
 
         @Override
         public int read() {
+            pacer.advance(1);
             return bytes.hasRemaining() ? bytes.get() & 0xFF : -1;
         }
 
@@ -147,6 +155,7 @@ public final class GrpcRequests {
             if (!bytes.hasRemaining()) return -1;
             int count = Math.min(length, bytes.remaining());
             bytes.get(target, offset, count);
+            pacer.advance(count);
             return count;
         }
 

@@ -30,7 +30,9 @@ public abstract sealed class EventCollector permits IngestRequest, ListenerBatch
     private static final TextSlice DEFAULT_SOURCE = TextSlice.of("http");
     private static final TextSlice DEFAULT_SOURCE_TYPE = TextSlice.of("raw");
     private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final int EVENTS_PER_YIELD = 4096;
+
+    /** A field and its longest name, which the reused event keeps after its part has ended. */
+    private static final int HEAP_PER_FIELD = 400;
 
     private final LogBackend backend;
     private final ActiveLogSettings settings;
@@ -40,6 +42,8 @@ public abstract sealed class EventCollector permits IngestRequest, ListenerBatch
     private final LineParser parser;
     private final LogEvent event = new LogEvent();
     private final List<PartBuilder> shards = new ArrayList<>();
+    private long encodedBytes;
+    private int chargedFields;
     private int accepted;
     private int failed;
     private int withoutTimestamp;
@@ -95,7 +99,6 @@ public abstract sealed class EventCollector permits IngestRequest, ListenerBatch
         addToBatch(timeNanos, origin, null);
     }
 
-    @SuppressWarnings("ThreadPriorityCheck")
     PendingBatch addToBatch(long timeNanos, EventOrigin origin, @Nullable EventId id) {
         event.setTime(timeNanos == EpochTimes.NONE ? arrivalMillis * NANOS_PER_MILLI : timeNanos);
         setBuiltIn(LogEvent.HOST, origin.host(), null);
@@ -103,16 +106,32 @@ public abstract sealed class EventCollector permits IngestRequest, ListenerBatch
         setBuiltIn(LogEvent.SOURCE_TYPE, origin.sourceType(), DEFAULT_SOURCE_TYPE);
 
         int shard = HostPartition.of(event, partitionCount) % shards.size();
-        PendingBatch batch =
-                shards.get(shard).add(origin.stream(), event, id, accepted + failed + 1);
+        PartBuilder parts = shards.get(shard);
+        long bytesBefore = parts.totalBytes();
+        PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
+        long addedBytes = parts.totalBytes() - bytesBefore;
+        encodedBytes += addedBytes;
         batch.events++;
         batch.rawBytes += event.rawLength();
         if (timeNanos == EpochTimes.NONE) batch.withoutTimestamp++;
         if (event.find(LogEvent.HOST) == null) batch.withoutHost++;
         accepted++;
-        // Virtual threads are not time-sliced, so a large body would delay all other requests.
-        if (accepted % EVENTS_PER_YIELD == 0) Thread.yield();
+        afterEvent(addedBytes);
         return batch;
+    }
+
+    /** Is called after each event, with its encoded size. The size of a refused event is 0. */
+    void afterEvent(long addedBytes) {
+        int fields = event.fieldCapacity() + parser.fieldCapacity();
+        if (fields > chargedFields) {
+            memory.countHeap((long) HEAP_PER_FIELD * (fields - chargedFields));
+            chargedFields = fields;
+        }
+    }
+
+    /** Returns the encoded size of the events, each with its own copy of shared fields. */
+    public long encodedBytes() {
+        return encodedBytes;
     }
 
     private void setBuiltIn(String name, @Nullable TextSlice given, @Nullable TextSlice fallback) {
@@ -124,6 +143,7 @@ public abstract sealed class EventCollector permits IngestRequest, ListenerBatch
     /** Counts an event that is refused. */
     public void fail(String reason) {
         fail(accepted + failed + 1, 1, reason);
+        afterEvent(0);
     }
 
     private void fail(int firstEvent, int events, String reason) {

@@ -63,6 +63,10 @@ final class IngestBody extends InputStream {
         return digest;
     }
 
+    long receivedBytes() {
+        return received;
+    }
+
     /** Returns the digest after the body has been read, or 0 if none was requested. */
     long finishDigest() {
         return digest == null ? 0 : ByteBuffer.wrap(digest.digest()).getLong() | 1;

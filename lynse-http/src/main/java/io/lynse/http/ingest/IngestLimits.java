@@ -7,6 +7,12 @@ public final class IngestLimits {
     /** The maximum size of a body, after decompression. */
     public static final int BODY_BYTES_MAX = 100 << 20;
 
+    /**
+     * Events are larger than their lines. Up to this factor, they may exceed the limit of a body,
+     * so that a body of ordinary lines is accepted at any permitted size.
+     */
+    private static final int ORDINARY_EXPANSION_MAX = 3;
+
     /** The maximum length of a line, without the whitespace around it. */
     public static final int LINE_BYTES_MAX = 1 << 20;
 
@@ -17,6 +23,28 @@ public final class IngestLimits {
     public static final String ITEM_TOO_LARGE = "the item exceeds the limit of 8 MiB";
 
     private IngestLimits() {}
+
+    /** Returns the maximum size of the events of a decompressed body, and of its response. */
+    static long expandedBytesMax(long bodyBytes) {
+        return Math.max(BODY_BYTES_MAX, ORDINARY_EXPANSION_MAX * bodyBytes);
+    }
+
+    static HttpRejection eventsTooLarge() {
+        return new HttpRejection(
+                413,
+                "INVALID_REQUEST",
+                "The events exceed the limit of 100 MiB, because each event has its own copy of"
+                    + " shared labels, attributes and defaults. Nothing was stored. Send smaller"
+                    + " batches or shorter labels.");
+    }
+
+    static HttpRejection responseTooLarge() {
+        return new HttpRejection(
+                413,
+                "INVALID_REQUEST",
+                "The response would exceed the limit of 100 MiB. Nothing was stored. Send smaller"
+                        + " batches.");
+    }
 
     static HttpRejection bodyTooLarge() {
         return new HttpRejection(

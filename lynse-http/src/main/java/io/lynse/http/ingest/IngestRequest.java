@@ -6,6 +6,7 @@ import io.lynse.error.LynseException;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.limit.ParsePacer;
 import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
@@ -41,6 +42,8 @@ public final class IngestRequest extends EventCollector {
     private final Deadline deadline;
     private final @Nullable IdempotencyKey key;
     private final IngestBody body;
+    private final ParsePacer pacer;
+    private long decompressedBytes;
 
     IngestRequest(
             HttpServletRequest http,
@@ -59,6 +62,34 @@ public final class IngestRequest extends EventCollector {
         this.deadline = deadline;
         key = IdempotencyHeader.key(http);
         body = new IngestBody(http, key != null);
+        pacer = ParsePacer.of(http);
+        pacer.setDeadline(deadline);
+    }
+
+    /** Returns the pacer for work that adds no event, such as skipping unknown members. */
+    public ParsePacer pacer() {
+        return pacer;
+    }
+
+    /** Records the size of a body that the protocol has decompressed itself. */
+    public void setDecompressedBytes(long bytes) {
+        decompressedBytes = bytes;
+    }
+
+    @Override
+    void afterEvent(long addedBytes) {
+        if (encodedBytes() > expandedBytesMax()) throw IngestLimits.eventsTooLarge();
+        super.afterEvent(addedBytes);
+        pacer.advance(ParsePacer.EVENT_BYTES + addedBytes);
+    }
+
+    /** Refuses the request if its response, which has one item for each event, is too large. */
+    public void checkResponseBytes(long bytes) {
+        if (bytes > expandedBytesMax()) throw IngestLimits.responseTooLarge();
+    }
+
+    private long expandedBytesMax() {
+        return IngestLimits.expandedBytesMax(Math.max(body.receivedBytes(), decompressedBytes));
     }
 
     /** Returns the body's bytes. They must be read here, so that a retry is recognized. */
@@ -121,6 +152,7 @@ public final class IngestRequest extends EventCollector {
      * @throws LynseException if the request failed before anything was sent
      */
     public IngestReport commitEach(boolean partial) {
+        pacer.setDeadline(null);
         List<IngestPart> parts = finishParts();
         IngestReport report =
                 key != null

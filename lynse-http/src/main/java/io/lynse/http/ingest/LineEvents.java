@@ -1,6 +1,7 @@
 package io.lynse.http.ingest;
 
 import io.lynse.http.error.LogErrors;
+import io.lynse.http.limit.ParsePacer;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.extract.ContinuationClassifier;
@@ -66,6 +67,7 @@ final class LineEvents {
                 add(event, role, classifier.timeNanos());
             } else {
                 join(joined, line, role, lines);
+                request.pacer().advance(ParsePacer.EVENT_BYTES);
             }
         }
         if (joined != null) addJoined(joined);

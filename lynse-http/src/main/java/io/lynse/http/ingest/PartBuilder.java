@@ -47,6 +47,7 @@ final class PartBuilder {
     private final List<PendingBatch> batches = new ArrayList<>();
     private final Map<String, OpenBatch> open = new LinkedHashMap<>();
     private int encodedBytes;
+    private long totalBytes;
     private long heapBytes;
     private long chargedBytes;
 
@@ -82,6 +83,7 @@ final class PartBuilder {
         writer.add(event);
         int added = writer.size() - sizeBefore;
         encodedBytes += added;
+        totalBytes += added;
         heapBytes +=
                 (long) HEAP_PER_ENCODED_BYTE * added
                         + (long) HEAP_PER_NAME * (writer.nameCount() - namesBefore);
@@ -92,6 +94,11 @@ final class PartBuilder {
         }
         if (encodedBytes > PART_BYTES) endPart();
         return target.batch;
+    }
+
+    /** Returns the encoded size of the events of all parts. */
+    long totalBytes() {
+        return totalBytes;
     }
 
     List<PendingBatch> batches() {

@@ -11,12 +11,16 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
 import java.util.function.LongFunction;
 
-/** Enforces the size limit and the deadline on a body that is large or of unknown length. */
+/**
+ * Enforces the size limit, the deadline and time slices on a body that is large or of unknown
+ * length.
+ */
 final class BoundedRequest extends HttpServletRequestWrapper {
 
     private final long bytesMax;
     private final Deadline deadline;
     private final LongFunction<RuntimeException> tooLarge;
+    private final ParsePacer pacer;
     private long read;
 
     /**
@@ -34,6 +38,7 @@ final class BoundedRequest extends HttpServletRequestWrapper {
         this.bytesMax = bytesMax;
         this.deadline = deadline;
         this.tooLarge = tooLarge;
+        pacer = ParsePacer.of(request);
     }
 
     private int count(int bytes) {
@@ -45,6 +50,7 @@ final class BoundedRequest extends HttpServletRequestWrapper {
             throw new PlainTextRejection(
                     408, "the body did not arrive in time: only " + read + " bytes were received");
         }
+        pacer.advance(bytes);
         return bytes;
     }
 

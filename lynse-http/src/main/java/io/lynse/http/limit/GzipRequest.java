@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
@@ -30,13 +29,12 @@ import java.util.zip.ZipException;
 final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseable {
 
     private static final String HEADER = "Content-Encoding";
-    private static final int BUFFER_BYTES = 16 * 1024;
 
     /** The input buffer, plus zlib's window and state. */
-    private static final int DECODER_BYTES = BUFFER_BYTES + 48 * 1024;
+    private static final int DECODER_BYTES = GzipStream.BUFFER_BYTES + 48 * 1024;
 
     private final RequestMemory memory;
-    private @Nullable GZIPInputStream decoder;
+    private @Nullable GzipStream decoder;
 
     /**
      * The content codings that are recognized. All except gzip get a 415. Other values are ignored,
@@ -100,9 +98,9 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
         try {
             if (decoder == null) {
                 memory.countHeap(DECODER_BYTES);
-                decoder = new GZIPInputStream(super.getInputStream(), BUFFER_BYTES);
+                decoder = new GzipStream(super.getInputStream());
             }
-            return decoder.read(target, offset, length);
+            return decoder.read(target, offset, Math.min(length, ParsePacer.STEP_BYTES));
         } catch (ZipException corrupt) {
             throw invalid(String.valueOf(corrupt.getMessage()));
         } catch (EOFException truncated) {

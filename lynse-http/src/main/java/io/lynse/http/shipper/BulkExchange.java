@@ -53,7 +53,7 @@ final class BulkExchange {
         retriesItems =
                 http.getHeader(IdempotencyKey.HEADER) == null
                         && WHOLE_BATCH_AGENTS.stream().noneMatch(agent::startsWith);
-        items = new BulkItems(request.memory());
+        items = new BulkItems(request);
     }
 
     void serve(HttpServletResponse response) throws IOException {

@@ -1,8 +1,8 @@
 package io.lynse.http.shipper;
 
 import io.lynse.http.codec.JsonOut;
+import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestRequest.EventPlace;
-import io.lynse.memory.RequestMemory;
 import io.lynse.query.event.IngestPart.BatchId;
 import io.lynse.query.event.IngestReport;
 
@@ -30,14 +30,14 @@ final class BulkItems {
     private static final byte INDEX = 1;
     private static final byte CREATE = 2;
 
-    private final RequestMemory memory;
+    private final IngestRequest request;
     private final Map<DocumentStatus, byte[]> endings = new HashMap<>();
     private ByteBuffer records;
     private boolean errors;
 
-    BulkItems(RequestMemory memory) {
-        this.memory = memory;
-        records = memory.allocate(BUFFER_BYTES);
+    BulkItems(IngestRequest request) {
+        this.request = request;
+        records = request.memory().allocate(BUFFER_BYTES);
     }
 
     void add(BulkAction action, String index, DocumentEvents.Result result) {
@@ -65,8 +65,9 @@ final class BulkItems {
 
     private ByteBuffer reserve(int jsonBytes) {
         int bytes = HEADER_BYTES_MAX + jsonBytes;
+        request.checkResponseBytes((long) records.position() + bytes);
         if (bytes > records.remaining())
-            records = memory.grow(records, 2L * records.capacity() + bytes);
+            records = request.memory().grow(records, 2L * records.capacity() + bytes);
         return records;
     }
 
@@ -98,6 +99,7 @@ final class BulkItems {
             out.write(json);
             out.write(ending);
             written += json.length + ending.length;
+            request.pacer().advance(json.length + ending.length);
         }
         return written;
     }

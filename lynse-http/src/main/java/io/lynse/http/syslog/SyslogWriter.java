@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +30,9 @@ final class SyslogWriter {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration BACKOFF = Duration.ofMillis(250);
 
+    /** Ends a batch early, because the field names of nested JSON can far exceed the message. */
+    private static final int BATCH_ENCODED_BYTES = 4 << 20;
+
     private final MessageQueue queue;
     private final Supplier<ListenerBatch> batches;
     private final List<WriteGate> gates;
@@ -38,6 +43,9 @@ final class SyslogWriter {
     private volatile boolean stopping;
     private volatile boolean expired;
     private volatile int inFlight;
+
+    /** The messages that have left the queue, and are in no batch yet. */
+    private final Queue<MessageQueue.Message> taken = new ConcurrentLinkedQueue<>();
 
     SyslogWriter(
             MessageQueue queue,
@@ -58,7 +66,7 @@ final class SyslogWriter {
 
     /** Returns the number of received messages that are not acknowledged by their shard group. */
     int pendingMessages() {
-        return queue.size() + inFlight;
+        return queue.size() + taken.size() + inFlight;
     }
 
     /**
@@ -77,19 +85,21 @@ final class SyslogWriter {
 
     private void run() {
         try {
-            while (!expired && !(stopping && queue.size() == 0)) store(queue.takeBatch());
+            while (!expired && !(stopping && queue.size() == 0)) {
+                taken.addAll(queue.takeBatch());
+                while (!expired && !taken.isEmpty()) storeBatch();
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void store(List<MessageQueue.Message> messages) throws InterruptedException {
-        inFlight = messages.size();
+    private void storeBatch() throws InterruptedException {
         ListenerBatch batch = null;
-        while (inFlight > 0 && !expired) {
+        while (!expired && (batch == null ? !taken.isEmpty() : inFlight > 0)) {
             try {
                 requireOpenGates();
-                if (batch == null) batch = parse(messages);
+                if (batch == null) batch = parseBatch();
                 batch.commit(Deadline.after(ATTEMPT_TIMEOUT));
                 if (batch.failed() > 0)
                     incidents.record(
@@ -99,7 +109,7 @@ final class SyslogWriter {
                 inFlight = 0;
             } catch (RuntimeException failed) {
                 if (batch != null) inFlight = batch.pendingEvents();
-                if (isPermanent(failed)) {
+                if (batch != null && isPermanent(failed)) {
                     incidents.record(Incidents.Kind.REFUSED, inFlight, failed.toString());
                     inFlight = 0;
                 } else {
@@ -125,9 +135,11 @@ final class SyslogWriter {
                         || known.error() instanceof LynseError.PayloadTooLarge);
     }
 
-    private ListenerBatch parse(List<MessageQueue.Message> messages) {
+    private ListenerBatch parseBatch() {
         ListenerBatch batch = batches.get();
-        for (MessageQueue.Message message : messages) {
+        while (!taken.isEmpty() && batch.encodedBytes() < BATCH_ENCODED_BYTES) {
+            MessageQueue.Message message = taken.remove();
+            inFlight++;
             try {
                 add(message, batch);
             } catch (RuntimeException unexpected) {

@@ -1,5 +1,6 @@
 package io.lynse.http.syslog;
 
+import io.lynse.http.limit.TimeSlice;
 import io.lynse.http.syslog.FrameSplitter.Input;
 import io.lynse.model.Deadline;
 
@@ -30,6 +31,7 @@ final class TcpConnection {
     private final String peer;
     private final ListenerResources resources;
     private final FrameSplitter frames;
+    private final TimeSlice slice = new TimeSlice(System::nanoTime);
     private Deadline largeFrameDeadline = Deadline.after(LARGE_FRAME_TIMEOUT);
 
     TcpConnection(String peer, ListenerResources resources) {
@@ -109,6 +111,8 @@ final class TcpConnection {
                 input = Input.PAUSED;
             }
             queueFrames(input);
+            // A fast sender of empty lines never blocks this thread.
+            slice.pauseIfExpired();
             if (frames.isLarge() && largeFrameDeadline.passed()) queueFrames(Input.ENDED);
         }
     }

@@ -1,5 +1,7 @@
 package io.lynse.http.tomcat;
 
+import io.lynse.http.limit.TimeSlice;
+
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;
 import org.apache.coyote.http11.Http11InputBuffer;

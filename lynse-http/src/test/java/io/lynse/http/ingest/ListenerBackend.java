@@ -28,6 +28,9 @@ import java.util.Set;
 public final class ListenerBackend implements LogBackend {
     public volatile boolean losesResponses;
 
+    /** The encoded size of the largest batch. */
+    public volatile long batchBytesMax;
+
     private final List<Map<String, Object>> events = new ArrayList<>();
     private final Set<String> unacknowledged = new HashSet<>();
 
@@ -58,6 +61,12 @@ public final class ListenerBackend implements LogBackend {
     @Override
     public synchronized IngestReport ingest(
             Ingest ingest, RequestMemory memory, Deadline deadline) {
+        long bytes =
+                ingest.parts().stream()
+                        .flatMap(part -> part.streams().stream())
+                        .mapToLong(stream -> stream.batch().remaining())
+                        .sum();
+        batchBytesMax = Math.max(batchBytesMax, bytes);
         var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, false);
         for (IngestPart part : ingest.parts()) {
             String writeId = ingest.key() + "/" + part.shard() + "/" + part.number();

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 class SyslogListenersIT {
@@ -150,6 +151,36 @@ class SyslogListenersIT {
         stop();
         assertThat(backend.events()).hasSize(5);
         assertThat(count("lynse.syslog.dropped.messages")).isEqualTo(3);
+    }
+
+    @Test
+    void messagesThatExpandAreStoredInSmallerBatches() throws Exception {
+        String members =
+                IntStream.range(0, 1000)
+                        .mapToObj("\"%d\":1"::formatted)
+                        .collect(Collectors.joining(","));
+        var queue = new MessageQueue(4 << 20);
+        for (int n = 0; n < 100; n++) {
+            byte[] message =
+                    "<13>web shop[1]: {\"%s%d\":{%s}}"
+                            .formatted("p".repeat(240), n, members)
+                            .getBytes(StandardCharsets.UTF_8);
+            queue.put(new Frame(message, false), "127.0.0.1");
+        }
+        var draining =
+                new SyslogWriter(
+                        queue,
+                        () -> backend.beginBatch(registry),
+                        List.of(),
+                        "main",
+                        resources.incidents());
+
+        draining.start();
+        draining.stop(TIMEOUT);
+
+        assertThat(backend.events()).hasSize(100);
+        assertThat(backend.batchBytesMax).isLessThan(5 << 20);
+        assertThat(draining.pendingMessages()).isZero();
     }
 
     private long count(String name) {

@@ -28,12 +28,14 @@ public final class LogEvent {
     /** Up to this many fields, a linear search for a name is faster than a hash table. */
     private static final int LINEAR_SEARCH_FIELDS_MAX = 32;
 
+    private static final byte[] NO_BYTES = {};
+
     /** One field. Its text is a slice of {@link #bytes}, which may be the array of the raw line. */
     public static final class Field {
         private String name = "";
         private int nameHash;
         private FieldType type = FieldType.STRING;
-        private byte[] bytes = new byte[0];
+        private byte[] bytes = NO_BYTES;
         private int offset;
         private int length;
 
@@ -66,11 +68,14 @@ public final class LogEvent {
     private final Map<String, Field> byName = new HashMap<>();
     private int fieldCount;
 
+    /** The fields from this index on refer to no text. */
+    private int usedFields;
+
     /** Has the bit {@code nameHash % 64} of each field, so most absent names need no search. */
     private long nameFilter;
 
     private long timeNanos;
-    private byte[] raw = new byte[0];
+    private byte[] raw = NO_BYTES;
     private int rawOffset;
     private int rawLength;
 
@@ -78,6 +83,9 @@ public final class LogEvent {
     public LogEvent reset(byte[] bytes, int offset, int length) {
         setRaw(bytes, offset, length);
         timeNanos = 0;
+        // Otherwise each unused field could keep the text of another event on the heap.
+        for (int i = fieldCount; i < usedFields; i++) fields[i].bytes = NO_BYTES;
+        usedFields = fieldCount;
         fieldCount = 0;
         nameFilter = 0;
         if (!byName.isEmpty()) byName.clear();
@@ -133,6 +141,7 @@ public final class LogEvent {
             kept++;
         }
         if (kept < fieldCount) byName.clear();
+        usedFields = Math.max(usedFields, fieldCount);
         fieldCount = kept;
     }
 
@@ -182,6 +191,11 @@ public final class LogEvent {
 
     public int fieldCount() {
         return fieldCount;
+    }
+
+    /** Returns the number of fields that this buffer keeps for reuse. */
+    public int fieldCapacity() {
+        return fields.length;
     }
 
     public Field field(int index) {

@@ -86,6 +86,13 @@ public final class LineParser {
         return unreadable;
     }
 
+    /** Returns the number of fields that the parser keeps for the lines inside a line. */
+    public int fieldCapacity() {
+        int fields = 0;
+        for (LogEvent inner : innerEvents) fields += inner == null ? 0 : inner.fieldCapacity();
+        return fields;
+    }
+
     /**
      * Parses a value that is a timestamp or an epoch number, or returns {@link EpochTimes#NONE}.
      */

@@ -56,8 +56,9 @@ public final class LokiPushProtocol implements ShipperProtocol {
             if (ShipperProtocol.hasType(http, "application/json")) {
                 new PushJsonReader(events, request.parser()).read(request.readAll(true));
             } else {
-                PushProtobufReader.read(
-                        SnappyBody.decompress(request.readAll(false), request.memory()), events);
+                byte[] body = SnappyBody.decompress(request.readAll(false), request.memory());
+                request.setDecompressedBytes(body.length);
+                PushProtobufReader.read(body, events);
             }
         } catch (InvalidProtocolBufferException | JsonSyntaxException invalid) {
             throw LogErrors.validation(

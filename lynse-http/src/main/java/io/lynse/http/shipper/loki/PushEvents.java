@@ -8,6 +8,7 @@ import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.Tenant;
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.http.limit.ParsePacer;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.event.PushedLabels;
@@ -63,12 +64,17 @@ final class PushEvents {
         origin = defaults;
     }
 
+    ParsePacer pacer() {
+        return request.pacer();
+    }
+
     /** Sets the labels of the following entries. */
     void startStream(int encodedBytes, PartDecoder<LabelSet> decoder) throws IOException {
         if (encodedBytes > IngestLimits.LINE_BYTES_MAX) {
             labelFailure = "the labels exceed the limit of 1 MiB";
             return;
         }
+        request.pacer().advance(ParsePacer.EVENT_BYTES + encodedBytes);
         try {
             setLabels(decoder.decode());
             labelFailure = null;
@@ -107,6 +113,7 @@ final class PushEvents {
                 (long) HEAP_PER_ENCODED_BYTE * Math.min(encodedBytes, IngestLimits.LINE_BYTES_MAX);
         request.memory().countHeap(heapBytes);
         try {
+            request.pacer().advance(encodedBytes);
             add(decoder.decode());
         } catch (InvalidPushException
                 | InvalidProtocolBufferException

@@ -40,11 +40,11 @@ final class PushJsonReader {
      * @throws JsonSyntaxException if the structure around the entries is invalid
      */
     void read(byte[] body) throws IOException {
-        var json = new JsonOutline(new TextSlice(body, 0, body.length));
+        var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
         TextSlice list = members(json, Set.of("streams")).get("streams");
         json.expectEnd();
         if (list == null) throw new JsonSyntaxException("the member streams is missing");
-        var streams = new JsonOutline(list);
+        var streams = json.open(list);
         streams.forEachElement(() -> readStream(streams));
     }
 
@@ -56,7 +56,7 @@ final class PushJsonReader {
         TextSlice list = members.getOrDefault("values", members.get("entries"));
         if (list == null) throw new JsonSyntaxException("a stream has no member values");
         events.startStream(labels.length(), () -> labels(labels.repair().json()));
-        var entries = new JsonOutline(list);
+        var entries = json.open(list);
         entries.forEachElement(
                 () -> {
                     TextSlice entry = entries.nextValue();
@@ -79,7 +79,8 @@ final class PushJsonReader {
     }
 
     private PushEntry objectEntry(TextSlice text) throws IOException {
-        Map<String, TextSlice> members = members(new JsonOutline(text), Set.of("ts", "line"));
+        Map<String, TextSlice> members =
+                members(new JsonOutline(text, events.pacer()), Set.of("ts", "line"));
         TextSlice time = members.get("ts");
         TextSlice line = members.get("line");
         if (time == null || line == null) throw new InvalidPushException(ENTRY_SHAPE);

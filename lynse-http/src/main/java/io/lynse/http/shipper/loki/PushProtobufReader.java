@@ -12,6 +12,8 @@ import io.lynse.http.ingest.TextSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Reads a decompressed push request in protobuf, one entry at a time. */
 final class PushProtobufReader {
@@ -33,15 +35,22 @@ final class PushProtobufReader {
 
     /** Reads the request, or throws InvalidProtocolBufferException. */
     static void read(byte[] body, PushEvents events) throws IOException {
-        forEach(ByteBuffer.wrap(body), REQUEST_STREAMS, stream -> readStream(stream, events));
+        forEach(
+                ByteBuffer.wrap(body),
+                REQUEST_STREAMS,
+                events.pacer(),
+                stream -> readStream(stream, events));
     }
 
     private static void readStream(ByteBuffer stream, PushEvents events) throws IOException {
-        TextSlice labels = text(stream, STREAM_LABELS);
+        var last = new AtomicReference<>(NO_TEXT);
+        forEach(stream, STREAM_LABELS, events.pacer(), text -> last.setPlain(slice(text)));
+        TextSlice labels = Objects.requireNonNull(last.getPlain());
         events.startStream(labels.length(), () -> LabelText.parse(labels));
         forEach(
                 stream,
                 STREAM_ENTRIES,
+                events.pacer(),
                 entry -> events.addEntry(entry.remaining(), () -> entry(entry)));
     }
 

@@ -9,6 +9,7 @@ import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.http.limit.ParsePacer;
 import io.lynse.http.shipper.loki.ResourceLabels;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
@@ -81,6 +82,7 @@ final class OtlpEvents {
                 failure = "the " + kind + " exceeds the limit of 1 MiB";
                 return;
             }
+            request.pacer().advance(ParsePacer.EVENT_BYTES + encodedBytes);
             heapBytes = (long) HEAP_PER_ENCODED_BYTE * encodedBytes;
             request.memory().countHeap(heapBytes);
             try {
@@ -102,6 +104,10 @@ final class OtlpEvents {
         this.defaults = defaults;
         this.addsLabels = addsLabels;
         origin = defaults;
+    }
+
+    ParsePacer pacer() {
+        return request.pacer();
     }
 
     /** Starts records that have no resource. */
@@ -166,6 +172,7 @@ final class OtlpEvents {
             return;
         }
         try {
+            request.pacer().advance(encodedBytes);
             add(decoder.decode());
         } catch (InvalidProtocolBufferException | JsonSyntaxException invalid) {
             request.fail("the record is invalid: " + invalid.getMessage());

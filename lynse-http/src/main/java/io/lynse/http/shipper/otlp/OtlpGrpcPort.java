@@ -166,6 +166,7 @@ public final class OtlpGrpcPort
         byte[] message = new byte[block.remaining()];
         block.get(message);
         request.memory().free(block);
+        request.setDecompressedBytes(message.length);
         try {
             OtlpProtobufReader.read(
                     message, new OtlpEvents(request, origin, /* addsLabels= */ false));

@@ -45,7 +45,7 @@ final class OtlpJsonReader {
     }
 
     static void read(byte[] body, OtlpEvents events) throws IOException {
-        var json = new JsonOutline(new TextSlice(body, 0, body.length));
+        var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
         json.forEachMember(
                 name -> {
                     if (camelCase(name).equals("resourceLogs")) {
@@ -108,7 +108,7 @@ final class OtlpJsonReader {
                     }
                 });
         if (group.listBeforeHeader == null) return;
-        var list = new JsonOutline(group.listBeforeHeader);
+        var list = json.open(group.listBeforeHeader);
         list.forEachElement(() -> element.accept(list));
     }
 

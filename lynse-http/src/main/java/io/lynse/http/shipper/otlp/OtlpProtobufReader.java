@@ -45,6 +45,7 @@ final class OtlpProtobufReader {
         forEach(
                 ByteBuffer.wrap(body),
                 ExportLogsServiceRequest.RESOURCE_LOGS_FIELD_NUMBER,
+                events.pacer(),
                 resourceLogs -> readResourceLogs(resourceLogs, events));
     }
 
@@ -55,6 +56,7 @@ final class OtlpProtobufReader {
         forEach(
                 resourceLogs,
                 ResourceLogs.RESOURCE_FIELD_NUMBER,
+                events.pacer(),
                 resource ->
                         events.startResource(
                                 resource.remaining(),
@@ -62,6 +64,7 @@ final class OtlpProtobufReader {
         forEach(
                 resourceLogs,
                 ResourceLogs.SCOPE_LOGS_FIELD_NUMBER,
+                events.pacer(),
                 scopeLogs -> readScopeLogs(scopeLogs, events));
     }
 
@@ -70,10 +73,12 @@ final class OtlpProtobufReader {
         forEach(
                 scopeLogs,
                 ScopeLogs.SCOPE_FIELD_NUMBER,
+                events.pacer(),
                 scope -> events.startScope(scope.remaining(), () -> scope(scope)));
         forEach(
                 scopeLogs,
                 ScopeLogs.LOG_RECORDS_FIELD_NUMBER,
+                events.pacer(),
                 log -> events.addRecord(log.remaining(), () -> record(log)));
     }
 

@@ -1,6 +1,7 @@
 package io.lynse.http.shipper.protocol;
 
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.http.limit.ParsePacer;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
 
@@ -14,7 +15,11 @@ import java.io.IOException;
 public final class JsonOutline {
     private final byte[] input;
     private final int end;
+    private final ParsePacer pacer;
     private int position;
+
+    /** The end of the bytes that the pacer has counted. */
+    private int stepEnd;
 
     public interface MemberHandler {
         /** Consumes the member's value. The cursor holds the member's name as its text. */
@@ -26,10 +31,17 @@ public final class JsonOutline {
         void accept() throws IOException;
     }
 
-    public JsonOutline(TextSlice text) {
+    public JsonOutline(TextSlice text, ParsePacer pacer) {
+        this.pacer = pacer;
         input = text.bytes();
         position = text.offset();
         end = position + text.length();
+        stepEnd = position;
+    }
+
+    /** Returns an outline of a value that this outline has returned. */
+    public JsonOutline open(TextSlice value) {
+        return new JsonOutline(value, pacer);
     }
 
     /** Reads an object, and calls the handler for each member that is not null. */
@@ -62,7 +74,7 @@ public final class JsonOutline {
         if (first == '"' || first == '{' || first == '[') {
             skipEnclosed();
         } else {
-            while (position < end && ",]}".indexOf(input[position]) < 0) position++;
+            while (has(position) && ",]}".indexOf(input[position]) < 0) position++;
             if (position == from) throw expected("a value");
         }
         return new TextSlice(input, from, position - from);
@@ -86,7 +98,7 @@ public final class JsonOutline {
     private void skipEnclosed() {
         int depth = 0;
         do {
-            if (position >= end) throw expected("a closing bracket");
+            if (!has(position)) throw expected("a closing bracket");
             switch (input[position++]) {
                 case '"' -> skipRestOfString();
                 case '{', '[' -> depth++;
@@ -97,19 +109,34 @@ public final class JsonOutline {
     }
 
     private void skipRestOfString() {
-        for (int i = position; i < end; i++) {
-            if (input[i] == '"') {
-                position = i + 1;
-                return;
+        for (int i = position; has(i); ) {
+            for (int stop = stepEnd; i < stop; i++) {
+                if (input[i] == '"') {
+                    position = i + 1;
+                    return;
+                }
+                if (input[i] == '\\') i++;
             }
-            if (input[i] == '\\') i++;
         }
         throw expected("a string with a closing quote");
     }
 
+    /** Returns whether the text has a byte at the index. */
+    private boolean has(int index) {
+        return index < stepEnd || startStep(index);
+    }
+
+    private boolean startStep(int index) {
+        if (index >= end) return false;
+        int bytes = Math.min(end - index, ParsePacer.STEP_BYTES);
+        stepEnd = index + bytes;
+        pacer.advance(bytes);
+        return true;
+    }
+
     /** Skips whitespace. Returns the next byte, or -1 at the end. */
     private int peek() {
-        while (position < end && " \n\r\t".indexOf(input[position]) >= 0) position++;
+        while (has(position) && " \n\r\t".indexOf(input[position]) >= 0) position++;
         return position < end ? input[position] & 0xFF : -1;
     }
 

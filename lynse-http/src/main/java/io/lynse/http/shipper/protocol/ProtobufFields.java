@@ -3,6 +3,8 @@ package io.lynse.http.shipper.protocol;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 
+import io.lynse.http.limit.ParsePacer;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -11,6 +13,9 @@ public final class ProtobufFields {
     public static final int VARINT = WireFormat.WIRETYPE_VARINT;
     public static final int FIXED64 = WireFormat.WIRETYPE_FIXED64;
     public static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    /** The cost of a field for the pacer. Skipping a field does not read its content. */
+    private static final int FIELD_BYTES = 64;
 
     private ProtobufFields() {}
 
@@ -24,6 +29,21 @@ public final class ProtobufFields {
             throws IOException {
         CodedInputStream in = open(message);
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            if (tag == ((field << 3) | BYTES)) {
+                handler.accept(in.readByteBuffer());
+            } else {
+                in.skipField(tag);
+            }
+        }
+    }
+
+    /** Is like the other form, for a message whose size only the limit of the body bounds. */
+    public static void forEach(
+            ByteBuffer message, int field, ParsePacer pacer, ContentHandler handler)
+            throws IOException {
+        CodedInputStream in = open(message);
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            pacer.advance(FIELD_BYTES);
             if (tag == ((field << 3) | BYTES)) {
                 handler.accept(in.readByteBuffer());
             } else {

@@ -1,4 +1,4 @@
-package io.lynse.http.tomcat;
+package io.lynse.http.limit;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -9,20 +9,26 @@ import java.util.function.LongSupplier;
  * short search never blocks. If a client's next request always arrives before the server reads, its
  * connection would therefore keep the carrier, and other connections and health probes would wait.
  */
-final class TimeSlice {
-    private static final long LENGTH_NANOS = Duration.ofMillis(1).toNanos();
+public final class TimeSlice {
+    private static final Duration DEFAULT_LENGTH = Duration.ofMillis(1);
 
+    private final long lengthNanos;
     private final LongSupplier nanoClock;
     private long startNanos;
 
-    TimeSlice(LongSupplier nanoClock) {
+    public TimeSlice(LongSupplier nanoClock) {
+        this(DEFAULT_LENGTH, nanoClock);
+    }
+
+    TimeSlice(Duration length, LongSupplier nanoClock) {
+        this.lengthNanos = length.toNanos();
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
     }
 
     /** Lets other virtual threads run if the slice has expired, and returns whether it had. */
-    boolean pauseIfExpired() {
-        if (nanoClock.getAsLong() - startNanos < LENGTH_NANOS) return false;
+    public boolean pauseIfExpired() {
+        if (nanoClock.getAsLong() - startNanos < lengthNanos) return false;
         // After Thread.yield(), the scheduler may resume this thread before those in other queues.
         LockSupport.parkNanos(1_000);
         startNanos = nanoClock.getAsLong();

@@ -1,4 +1,4 @@
-package io.lynse.http.tomcat;
+package io.lynse.http.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
