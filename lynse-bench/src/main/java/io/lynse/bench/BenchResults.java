@@ -1,5 +1,7 @@
 package io.lynse.bench;
 
+import io.lynse.memory.MemoryPlan;
+
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -35,7 +37,7 @@ final class BenchResults {
         var json = new LinkedHashMap<String, @Nullable Object>();
         json.put("benchmark", "engine");
         json.put("jdk", System.getProperty("java.version"));
-        json.put("heap_max_mb", Runtime.getRuntime().maxMemory() >> 20);
+        json.put("heap_max_mb", MemoryPlan.ofThisProcess().heapBytes() >> 20);
         for (BenchFigure metric : BenchFigure.values()) json.put(metric.key(), rounded(metric));
         return JsonMapper.shared().writeValueAsString(json);
     }

@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.index.hnsw.GraphBuilds;
@@ -10,6 +11,7 @@ import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
+import io.lynse.memory.MemoryUse;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;
@@ -42,6 +44,7 @@ public final class EngineResources implements AutoCloseable {
     final NamedVectorSearcher namedVectors;
     final SegmentIndexCache segmentIndexes;
     final SegmentIndexCache codeIndexes;
+    final FilterCache filters;
     final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
     final GraphBuilds graphBuilds;
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
@@ -71,7 +74,8 @@ public final class EngineResources implements AutoCloseable {
     EngineResources(EngineSettings settings, FlushObserver observer, long codeIndexBytesMax) {
         IndexMemory memory = settings.indexMemory();
         segmentIndexes = new SegmentIndexCache(memory.segmentIndexBytes());
-        codeIndexes = new SegmentIndexCache(codeIndexBytesMax);
+        codeIndexes = new SegmentIndexCache(MemoryUse.CODE_INDEXES, codeIndexBytesMax);
+        filters = new FilterCache(segmentIndexes);
         storage = new StorageResources(settings.scrubBytesPerSecond());
         flushes =
                 new FlushResources(

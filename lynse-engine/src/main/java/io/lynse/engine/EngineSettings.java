@@ -2,7 +2,8 @@ package io.lynse.engine;
 
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.search.QuantizationSettings;
-import io.lynse.memory.MachineResources;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 import io.lynse.storage.StorageSettings;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
@@ -133,8 +134,8 @@ public record EngineSettings(
     public static final class Builder {
         private final Path directory;
         private FlushThresholds flushThresholds = FlushThresholds.DEFAULT;
-        // A small container also needs memory for the heap and for requests.
-        private long memtableBytesMax = Math.min(256 * MIB, MachineResources.memoryBytes() / 8);
+        private long memtableBytesMax =
+                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.OFF_HEAP_VECTOR_MEMTABLES);
         private long queueBytesMax = 64 * MIB;
         private Duration queueWait = Duration.ofSeconds(5);
         private Duration checkpointInterval = Duration.ofSeconds(30);

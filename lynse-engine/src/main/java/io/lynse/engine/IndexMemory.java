@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
-import io.lynse.memory.MachineResources;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 
 /**
  * The memory limits of the derived indexes of a process. Nothing is allocated in advance.
@@ -14,30 +15,22 @@ import io.lynse.memory.MachineResources;
 public record IndexMemory(
         long graphBytes, long graphBuildBytes, long codeIndexBytes, long segmentIndexBytes) {
 
-    /** The memory of the JVM outside its heap, and of the memtables. */
-    private static final long RESERVED_BYTES = 512 << 20;
-
     public IndexMemory {
         if (graphBytes < 0 || graphBuildBytes < 0 || codeIndexBytes < 0 || segmentIndexBytes < 0) {
             throw new IllegalArgumentException("the memory limits of indexes must not be negative");
         }
     }
 
-    /** Returns the defaults for the memory and the heap of this process. */
+    /** Returns the defaults of this process. */
     public static IndexMemory defaults() {
-        return defaults(MachineResources.memoryBytes(), Runtime.getRuntime().maxMemory());
+        return defaults(MemoryPlan.ofThisProcess());
     }
 
-    /**
-     * Gives graphs two fifths of the memory, or less if the heap would leave too little for builds
-     * and the page cache.
-     */
-    static IndexMemory defaults(long memoryBytes, long heapBytes) {
-        long available = (memoryBytes - heapBytes - RESERVED_BYTES) / 3 * 2;
+    static IndexMemory defaults(MemoryPlan plan) {
         return new IndexMemory(
-                Math.clamp(available, memoryBytes / 16 * 3, memoryBytes / 5 * 2),
-                memoryBytes / 8,
-                heapBytes / 8,
-                heapBytes / 8);
+                plan.bytesMax(MemoryUse.OFF_HEAP_LOADED_GRAPHS),
+                plan.bytesMax(MemoryUse.OFF_HEAP_GRAPH_BUILDS),
+                plan.bytesMax(MemoryUse.CODE_INDEXES),
+                plan.bytesMax(MemoryUse.FIELD_INDEXES));
     }
 }

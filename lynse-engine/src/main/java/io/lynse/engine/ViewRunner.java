@@ -48,7 +48,7 @@ final class ViewRunner {
         this.catalog = catalog;
         this.collections = collections;
         this.pool = resources.searchPool;
-        this.filters = new FilterCache(resources.segmentIndexes);
+        this.filters = resources.filters;
     }
 
     FilteredRows scope(

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.Links;
 import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
@@ -32,7 +33,7 @@ class IndexMemoryIT {
 
     @Test
     void defaultsForFourGibibytesHoldThreeMillionEmbeddings() {
-        var memory = IndexMemory.defaults(4L << 30, 1L << 30);
+        var memory = IndexMemory.defaults(new MemoryPlan(1L << 30, 4L << 30));
 
         assertThat(memory.graphBytes())
                 .isGreaterThan(

@@ -88,21 +88,24 @@ public final class RequestMemory implements AutoCloseable {
             throw new LynseException(new LynseError.PayloadTooLarge(bytes, BLOCK_BYTES_MAX));
         }
         MemoryBudget.Share share = offHeap;
-        if (share == null || belongsOnHeap(bytes, share.budget())) {
+        if (share == null || bytes <= HEAP_BLOCK_BYTES_MAX) {
             countHeap(bytes);
-            return ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
+        } else if (!tryCountMediumBlock(bytes, share.budget())) {
+            return whileRetained(() -> allocateOffHeap(bytes, share));
         }
-        return whileRetained(() -> allocateOffHeap(bytes, share));
+        return ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private boolean belongsOnHeap(long bytes, MemoryBudget offHeapBudget) {
-        if (bytes <= HEAP_BLOCK_BYTES_MAX || heap == null) return true;
+    private synchronized boolean tryCountMediumBlock(long bytes, MemoryBudget offHeapBudget) {
+        if (heap == null) return true;
+        requireNotFreed();
         MemoryBudget budget = heap.budget();
         // A small off-heap budget must still limit the blocks that would otherwise count against
         // it.
         long smallerBudget = Math.min(budget.bytesMax(), offHeapBudget.bytesMax());
         return bytes <= MEDIUM_BLOCK_BYTES_MAX
-                && budget.usedBytes() + bytes <= smallerBudget / MEDIUM_BUDGET_DIVISOR;
+                && budget.usedBytes() + bytes <= smallerBudget / MEDIUM_BUDGET_DIVISOR
+                && heap.tryGrow(bytes);
     }
 
     private ByteBuffer allocateOffHeap(long bytes, MemoryBudget.Share share) {

@@ -1,6 +1,6 @@
 /**
- * Memory accounting for requests: the machine's memory, a budget for each kind of memory, and each
- * request's share of those budgets.
+ * Memory accounting: the plan that divides the memory of a process, the pool that enforces the
+ * plan, and the budgets from which requests and queries reserve memory.
  */
 @NullMarked
 package io.lynse.memory;

@@ -1,5 +1,7 @@
 package io.lynse.streams;
 
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.storage.resource.TaskPool;
 import io.lynse.streams.flush.BufferBudget;
 import io.lynse.streams.flush.StreamCounters;
@@ -28,7 +30,11 @@ public final class StreamResources implements AutoCloseable {
     public StreamResources(StreamSettings settings, SegmentCache cache) {
         this.cache = cache;
         this.settings = settings;
-        budget = new BufferBudget(settings.memtableBytesMax(), counters);
+        budget =
+                new BufferBudget(
+                        MemoryPool.ofThisProcess()
+                                .open(MemoryUse.LOG_MEMTABLES, settings.memtableBytesMax()),
+                        counters);
     }
 
     public SegmentCache.CacheStats cacheStats() {

@@ -1,5 +1,7 @@
 package io.lynse.streams;
 
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 import io.lynse.streams.segment.Compression;
 
 /**
@@ -23,7 +25,7 @@ public record StreamSettings(Compression compression, long flushBytes, long memt
 
     /** Returns the defaults for this process's heap. */
     public static StreamSettings defaults(Compression compression) {
-        long budget = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 8 * MIB, 256 * MIB);
+        long budget = MemoryPlan.ofThisProcess().bytesMax(MemoryUse.LOG_MEMTABLES);
         return new StreamSettings(compression, Math.min(32 * MIB, budget / 2), budget);
     }
 }

@@ -5,7 +5,8 @@ import io.lynse.config.definition.Env;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 import io.lynse.config.definition.Syntax;
-import io.lynse.memory.MachineResources;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -193,12 +194,16 @@ public record HttpApiSettings(
 
     /** Returns the off-heap bytes that requests may hold at once. */
     public long requestMemoryBytes() {
-        return requestMemory != null ? requestMemory.toBytes() : MachineResources.memoryBytes() / 4;
+        return requestMemory != null
+                ? requestMemory.toBytes()
+                : MemoryPlan.ofThisProcess().bytesMax(MemoryUse.OFF_HEAP_WRITE_REQUESTS);
     }
 
     /** Returns the heap bytes that requests may hold at once. */
     public long requestHeapBytes() {
-        return requestHeap != null ? requestHeap.toBytes() : Runtime.getRuntime().maxMemory() / 4;
+        return requestHeap != null
+                ? requestHeap.toBytes()
+                : MemoryPlan.ofThisProcess().bytesMax(MemoryUse.WRITE_REQUESTS);
     }
 
     /** Describes the settings without revealing the keys. */

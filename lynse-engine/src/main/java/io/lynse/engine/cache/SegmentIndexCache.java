@@ -4,6 +4,9 @@ import io.lynse.engine.index.BudgetUsage;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.Deadline;
 
 import org.apache.lucene.index.IndexReader.CacheHelper;
@@ -43,6 +46,9 @@ import java.util.function.LongSupplier;
  * idle for {@link #IDLE_MIN}. Otherwise the build is refused, and is not retried for the same
  * period. Background builds are speculative: they evict nothing, use at most half of the budget,
  * and their results can be evicted at any time until their first use.
+ *
+ * <p>The indexes borrow their memory from the pool. When other uses need it, the pool evicts the
+ * least recently used indexes, whether they are idle or not.
  */
 public final class SegmentIndexCache implements AutoCloseable {
 
@@ -93,7 +99,7 @@ public final class SegmentIndexCache implements AutoCloseable {
         }
     }
 
-    private final long bytesMax;
+    private final MemoryAccount memory;
     private final LongSupplier nanoClock;
     private final Set<EntryId> queued = ConcurrentHashMap.newKeySet();
 
@@ -115,19 +121,23 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     // Guarded by this.
     private final Map<Object, Map<SegmentIndexKey<?>, IndexEntry>> byCore = new HashMap<>();
-    private long bytes;
     private long refusals;
 
     /**
      * @param bytesMax the heap limit for all indexes and running builds. With 0, nothing is built.
      */
     public SegmentIndexCache(long bytesMax) {
-        this(bytesMax, System::nanoTime);
+        this(MemoryUse.FIELD_INDEXES, bytesMax);
     }
 
-    SegmentIndexCache(long bytesMax, LongSupplier nanoClock) {
-        this.bytesMax = bytesMax;
+    /** Creates a cache that counts toward the given share of the memory plan. */
+    public SegmentIndexCache(MemoryUse use, long bytesMax) {
+        this(MemoryPool.ofThisProcess(), use, bytesMax, System::nanoTime);
+    }
+
+    SegmentIndexCache(MemoryPool pool, MemoryUse use, long bytesMax, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
+        memory = pool.openEvictable(use, bytesMax, this::giveBack);
     }
 
     /** Returns the index if it is ready, and otherwise null. Neither builds nor waits. */
@@ -188,7 +198,7 @@ public final class SegmentIndexCache implements AutoCloseable {
         synchronized (this) {
             IndexEntry entry = lookUp(new EntryId(core.getKey(), key));
             if (entry == null) {
-                boolean fits = bytes + ENTRY_BYTES + key.parameterBytes() <= bytesMax;
+                boolean fits = bytes() + ENTRY_BYTES + key.parameterBytes() <= bytesMax();
                 return fits || pending() > 0 ? BuildStatus.PENDING : BuildStatus.REFUSED;
             }
             if (entry.isBuilding()) return BuildStatus.PENDING;
@@ -224,7 +234,7 @@ public final class SegmentIndexCache implements AutoCloseable {
     }
 
     public long bytesMax() {
-        return bytesMax;
+        return memory.bytesMax();
     }
 
     private void enqueue(SegmentView segment, SegmentIndexKey<?> key, boolean background) {
@@ -242,12 +252,12 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     /** Returns the size of all indexes and running builds. */
     public synchronized long bytes() {
-        return bytes;
+        return memory.usedBytes();
     }
 
     /** Returns the use of the budget. Speculative builds do not count as refusals. */
     public synchronized BudgetUsage usage() {
-        return new BudgetUsage(bytes, bytesMax, refusals);
+        return new BudgetUsage(bytes(), bytesMax(), refusals);
     }
 
     /** Returns the number of background builds that are queued or running. */
@@ -367,7 +377,7 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     private synchronized void finish(
             IndexEntry entry, @Nullable Accountable index, boolean retryable) {
-        bytes -= entry.bytes - entry.fixedBytes;
+        memory.release(entry.bytes - entry.fixedBytes);
         entry.bytes = entry.fixedBytes;
         if (index != null && tryReserve(entry, index.ramBytesUsed())) entry.index = index;
         entry.retryable = retryable;
@@ -378,40 +388,64 @@ public final class SegmentIndexCache implements AutoCloseable {
     }
 
     private synchronized boolean tryReserve(IndexEntry entry, long more) {
-        long excess = bytes + more - (entry.background ? bytesMax / 2 : bytesMax);
-        if (excess > 0 && (entry.background || !evict(excess))) {
-            if (!entry.background) refusals++;
-            return false;
+        long excess = bytes() + more - (entry.background ? bytesMax() / 2 : bytesMax());
+        if (excess > 0 && !entry.background && evictIdle(excess)) excess = 0;
+        if (excess <= 0 && reserveInPool(entry, more)) {
+            entry.bytes += more;
+            return true;
         }
-        bytes += more;
-        entry.bytes += more;
-        return true;
+        if (!entry.background) {
+            refusals++;
+            memory.countRefusal();
+        }
+        return false;
+    }
+
+    private boolean reserveInPool(IndexEntry entry, long more) {
+        return memory.tryReserve(more)
+                || (!entry.background
+                        && evictIdle(bytes() + more - memory.capacity())
+                        && memory.tryReserve(more));
     }
 
     /** Frees at least the given size from the least recently used idle entries, or nothing. */
-    private boolean evict(long size) {
-        var idle = new ArrayList<IndexEntry>();
+    private boolean evictIdle(long size) {
+        List<IndexEntry> idle = finishedEntries().stream().filter(this::isIdle).toList();
+        if (idle.stream().mapToLong(entry -> entry.bytes).sum() < size) return false;
+        evict(idle, size);
+        return true;
+    }
+
+    private synchronized void giveBack(long size) {
+        evict(finishedEntries(), size);
+    }
+
+    private void evict(List<IndexEntry> entries, long size) {
+        long target = bytes() - size;
+        for (int i = 0; i < entries.size() && bytes() > target; i++) remove(entries.get(i));
+    }
+
+    /** Returns the entries that are not being built, least recently used first. */
+    private List<IndexEntry> finishedEntries() {
+        var finished = new ArrayList<IndexEntry>();
         for (Map<SegmentIndexKey<?>, IndexEntry> entries : byCore.values()) {
             for (IndexEntry entry : entries.values()) {
-                if (!entry.isBuilding() && isIdle(entry)) idle.add(entry);
+                if (!entry.isBuilding()) finished.add(entry);
             }
         }
-        if (idle.stream().mapToLong(entry -> entry.bytes).sum() < size) return false;
         long now = nanoClock.getAsLong();
-        idle.sort(Comparator.comparingLong(entry -> entry.usedNanos - now));
-        long target = bytes - size;
-        for (int i = 0; bytes > target; i++) remove(idle.get(i));
-        return true;
+        finished.sort(Comparator.comparingLong(entry -> entry.usedNanos - now));
+        return finished;
     }
 
     private void remove(IndexEntry entry) {
         Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(entry.id.core);
-        if (entries != null && entries.remove(entry.id.key, entry)) bytes -= entry.bytes;
+        if (entries != null && entries.remove(entry.id.key, entry)) memory.release(entry.bytes);
     }
 
     private synchronized void removeCore(Object core) {
         Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.remove(core);
-        if (entries != null) entries.values().forEach(entry -> bytes -= entry.bytes);
+        if (entries != null) entries.values().forEach(entry -> memory.release(entry.bytes));
     }
 
     private static void await(IndexEntry entry, Deadline deadline) {

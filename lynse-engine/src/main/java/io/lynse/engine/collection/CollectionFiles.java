@@ -7,6 +7,7 @@ import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.VectorsFormat;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.files.DurableFiles;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
@@ -44,12 +45,7 @@ import java.util.stream.Stream;
  */
 final class CollectionFiles implements AutoCloseable {
 
-    /**
-     * Lucene buffers vectors on the heap until it writes a segment, and several collections may do
-     * so at the same time.
-     */
-    private static final double BUFFER_MIB =
-            Math.clamp((Runtime.getRuntime().maxMemory() / 8) >> 20, 4, 64);
+    private static final double BUFFER_MIB = MemoryPlan.ofThisProcess().flushBufferBytesMax() >> 20;
 
     private final Path path;
     private final Directory directory;

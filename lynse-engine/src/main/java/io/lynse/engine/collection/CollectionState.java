@@ -240,7 +240,7 @@ final class CollectionState implements FlushCycle.Owner {
      */
     private boolean bypassesMemtable(long admittedBytes, long copiedBytes) {
         long copied = Memtable.estimateBytes(0, dimension, elementType, copiedBytes);
-        return admittedBytes + copied > flushScheduler.budget().bytesMax()
+        return flushScheduler.budget().isTooLarge(admittedBytes + copied)
                 || copied > flushScheduler.thresholds().bytes();
     }
 

@@ -83,7 +83,7 @@ final class FlushCycle implements MemtableBudget.Holder {
     void onEntryApplied() {
         RowTable rows = owner.rows();
         if (rows == null) return;
-        scheduler.budget().report(this, rows.memtableBytes());
+        scheduler.budget().report(this, rows.memtableBytes(), rows.memtableHeapBytes());
         Memtable active = rows.active();
         if (flushing) return;
         if (rows.needsFilter()) schedule(false);
@@ -145,7 +145,7 @@ final class FlushCycle implements MemtableBudget.Holder {
      * started closing. Requires the lock.
      */
     void releaseBudget() {
-        scheduler.budget().report(this, 0);
+        scheduler.budget().report(this, 0, 0);
         changed.signalAll();
     }
 

@@ -123,6 +123,12 @@ final class RowTable {
                 + (frozen == null ? 0 : frozen.rows().bytes());
     }
 
+    /** Returns the heap that the active and the frozen memtable use. */
+    long memtableHeapBytes() {
+        Layer frozen = layers.frozen();
+        return active.heapBytes() + (frozen == null ? 0 : frozen.rows().heapBytes());
+    }
+
     /** Freezes the active memtable and replaces it with an empty one. */
     void freeze() {
         active = newTable();

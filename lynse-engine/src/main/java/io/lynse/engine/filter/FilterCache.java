@@ -7,6 +7,10 @@ import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 
@@ -30,12 +34,14 @@ import java.util.List;
 /**
  * Finds the rows that match a filter, and caches the matches per segment unless the field indexes
  * give them at almost no cost. The fields in a segment are immutable, so cached results stay valid.
- * They take at most one bit per row and are evicted in LRU order. Thread-safe.
+ * They take at most one bit per row and are evicted in LRU order. One instance serves all engines
+ * of a process. Thread-safe.
  */
 public final class FilterCache {
 
     private static final int CACHED_FILTERS_MAX = 1_000;
-    private static final int HEAP_DIVISOR = 20;
+    private static final long BYTES_MAX =
+            MemoryPlan.ofThisProcess().bytesMax(MemoryUse.FILTER_CACHE);
 
     private static final QueryCachingPolicy ALWAYS =
             new QueryCachingPolicy() {
@@ -49,11 +55,7 @@ public final class FilterCache {
             };
 
     private final LRUQueryCache cache =
-            new LRUQueryCache(
-                    CACHED_FILTERS_MAX,
-                    Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
-                    _ -> true,
-                    1) {
+            new LRUQueryCache(CACHED_FILTERS_MAX, BYTES_MAX, _ -> true, 1) {
                 /**
                  * Always uses a Roaring bitmap. Lucene would allocate a bit per document, because
                  * it does not know in advance how few match.
@@ -79,9 +81,26 @@ public final class FilterCache {
             };
 
     private final SegmentIndexCache indexes;
+    private final MemoryAccount memory;
 
     public FilterCache(SegmentIndexCache indexes) {
         this.indexes = indexes;
+        memory =
+                MemoryPool.ofThisProcess()
+                        .openEvictable(MemoryUse.FILTER_CACHE, BYTES_MAX, _ -> clear());
+    }
+
+    /** Lucene's cache cannot shrink to a given size. */
+    private void clear() {
+        cache.clear();
+        memory.set(0);
+    }
+
+    private void recordUsage() {
+        long bytes = cache.ramBytesUsed();
+        if (bytes == memory.usedBytes()) return;
+        memory.set(bytes);
+        if (Math.min(bytes, BYTES_MAX) > memory.capacity()) clear();
     }
 
     /**
@@ -102,6 +121,7 @@ public final class FilterCache {
                         case MemtableView memtable -> selectInMemtable(memtable, filter, deadline);
                     });
         }
+        recordUsage();
         return new FilteredRows(view, List.copyOf(selected));
     }
 

@@ -1,5 +1,9 @@
 package io.lynse.engine.flush;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Limits the total size of all memtables on a node. A write that would exceed the limit requests a
  * flush of the largest memtables and waits. A write that is larger than the limit is admitted when
- * all memtables are empty.
+ * all memtables are empty. A write also waits while the memtables hold more heap than the memory
+ * pool can spare.
  *
  * <p>Only unflushed rows count. Memory that a read still references after a flush does not, because
  * reads have their own limits and must never block writes.
@@ -23,21 +28,41 @@ public final class MemtableBudget {
         void requestFlush();
     }
 
+    private record Size(long bytes, long heapBytes) {
+        static final Size ZERO = new Size(0, 0);
+    }
+
     private final long bytesMax;
     private final FlushObserver observer;
-    private final Map<Holder, Long> bytesByHolder = new HashMap<>();
+    private final long heapWeight;
+    private final MemoryAccount heap;
+    private final MemoryAccount offHeap;
+    private final Map<Holder, Size> sizes = new HashMap<>();
     private long used;
     private long releaseCount;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition released = lock.newCondition();
 
     MemtableBudget(long bytesMax, FlushObserver observer) {
+        this(bytesMax, observer, MemoryPool.ofThisProcess());
+    }
+
+    MemtableBudget(long bytesMax, FlushObserver observer, MemoryPool pool) {
+        heapWeight = pool.plan().memtableHeapWeight();
+        heap = pool.open(MemoryUse.VECTOR_MEMTABLES, Math.ceilDiv(bytesMax, heapWeight));
+        offHeap = pool.open(MemoryUse.OFF_HEAP_VECTOR_MEMTABLES, bytesMax);
         this.bytesMax = bytesMax;
         this.observer = observer;
     }
 
-    public long bytesMax() {
-        return bytesMax;
+    /**
+     * Returns whether a batch of this size must bypass the memtables. All of it counts as heap,
+     * because the caller does not know its parts.
+     */
+    public boolean isTooLarge(long bytes) {
+        long heapBytes = bytes / heapWeight;
+        return bytes > bytesMax
+                || (heapBytes > heap.guaranteedBytes() && heapBytes > heap.capacity());
     }
 
     long usedBytes() {
@@ -49,14 +74,22 @@ public final class MemtableBudget {
         }
     }
 
-    /** Records the current memtable size of a holder. */
-    public void report(Holder holder, long bytes) {
+    /**
+     * Records the current memtable size of a holder.
+     *
+     * @param bytes the total size, in which heap bytes are weighted
+     * @param heapBytes the heap bytes without a weight
+     */
+    public void report(Holder holder, long bytes, long heapBytes) {
+        Size size = bytes == 0 ? Size.ZERO : new Size(bytes, heapBytes);
         lock.lock();
         try {
-            Long before =
-                    bytes == 0 ? bytesByHolder.remove(holder) : bytesByHolder.put(holder, bytes);
-            long delta = bytes - (before == null ? 0 : before);
+            Size before = bytes == 0 ? sizes.remove(holder) : sizes.put(holder, size);
+            if (before == null) before = Size.ZERO;
+            long delta = size.bytes - before.bytes;
             used += delta;
+            heap.add(size.heapBytes - before.heapBytes);
+            offHeap.set(Math.max(0, used - heapWeight * heap.usedBytes()));
             if (delta < 0) {
                 releaseCount++;
                 released.signalAll();
@@ -94,15 +127,18 @@ public final class MemtableBudget {
     }
 
     private boolean hasCapacity(long bytes) {
-        return used == 0 || used + bytes <= bytesMax;
+        if (used == 0) return true;
+        long heapBytes = heap.usedBytes();
+        return used + bytes <= bytesMax
+                && (heapBytes <= heap.guaranteedBytes() || heapBytes <= heap.capacity());
     }
 
     /** Returns the holders whose size is at least the average. The result is never empty. */
     private List<Holder> largest() {
         var largest = new ArrayList<Holder>();
-        bytesByHolder.forEach(
-                (holder, bytes) -> {
-                    if (bytes >= used / bytesByHolder.size()) largest.add(holder);
+        sizes.forEach(
+                (holder, size) -> {
+                    if (size.bytes >= used / sizes.size()) largest.add(holder);
                 });
         return largest;
     }

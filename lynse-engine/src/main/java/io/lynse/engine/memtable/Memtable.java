@@ -1,5 +1,6 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.memory.MemoryPlan;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
@@ -42,13 +43,7 @@ public final class Memtable {
     // The approximate size of a row in the columns and the map.
     private static final int ROW_BYTES = 100;
 
-    /**
-     * The weight of a heap byte relative to an off-heap byte. The limits are sized for off-heap
-     * memory, which is more plentiful. With this weight and the default budget, memtables use at
-     * most a quarter of even a small heap.
-     */
-    private static final long HEAP_WEIGHT =
-            Math.max(1, (1L << 30) / Runtime.getRuntime().maxMemory());
+    private static final long HEAP_WEIGHT = MemoryPlan.ofThisProcess().memtableHeapWeight();
 
     /** The columns that are indexed by slot. */
     record Slots(
@@ -144,7 +139,12 @@ public final class Memtable {
 
     /** Returns the approximate memory use, with heap bytes weighted by {@link #HEAP_WEIGHT}. */
     public long bytes() {
-        return chunks.bytes() + HEAP_WEIGHT * (fieldBytes + (long) versionCount * ROW_BYTES);
+        return chunks.bytes() + HEAP_WEIGHT * heapBytes();
+    }
+
+    /** Returns the approximate heap use, without a weight. */
+    public long heapBytes() {
+        return fieldBytes + (long) versionCount * ROW_BYTES;
     }
 
     /**
@@ -316,7 +316,9 @@ public final class Memtable {
     }
 
     public void release() {
-        if (refCount.decrementAndGet() == 0) chunks.free();
+        if (refCount.decrementAndGet() != 0) return;
+        chunks.free();
+        indexes.discardAll();
     }
 
     private void addVersion(

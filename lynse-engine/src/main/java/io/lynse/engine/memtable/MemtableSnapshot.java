@@ -196,6 +196,11 @@ public final class MemtableSnapshot {
         return table.bytes();
     }
 
+    /** See {@link Memtable#heapBytes}. */
+    public long heapBytes() {
+        return table.heapBytes();
+    }
+
     Memtable table() {
         return table;
     }

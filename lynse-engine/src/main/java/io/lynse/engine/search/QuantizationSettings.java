@@ -1,6 +1,7 @@
 package io.lynse.engine.search;
 
-import io.lynse.memory.MachineResources;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 
 import java.time.Duration;
 
@@ -14,8 +15,6 @@ import java.time.Duration;
  *     or zero to skip the warm-up
  */
 public record QuantizationSettings(int rowsMin, long bytesMax, Duration warmUp) {
-
-    private static final int MEMORY_DIVISOR = 8;
 
     public QuantizationSettings {
         if (rowsMin < 1) {
@@ -31,12 +30,13 @@ public record QuantizationSettings(int rowsMin, long bytesMax, Duration warmUp) 
 
     /**
      * Returns the defaults. The threshold is 16,384 rows, because smaller scans take about a
-     * millisecond and the warm-up would compete with them. The memory limit is an eighth of the
-     * machine or container, which several nodes may share. The warm-up is 3 s.
+     * millisecond and the warm-up would compete with them. The warm-up is 3 s.
      */
     public static QuantizationSettings defaults() {
         return new QuantizationSettings(
-                16_384, MachineResources.memoryBytes() / MEMORY_DIVISOR, Duration.ofSeconds(3));
+                16_384,
+                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.OFF_HEAP_QUANTIZED_VECTORS),
+                Duration.ofSeconds(3));
     }
 
     /** Returns these settings with quantization disabled. */

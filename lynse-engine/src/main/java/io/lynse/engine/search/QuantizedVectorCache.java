@@ -7,6 +7,9 @@ import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 
 import org.apache.lucene.index.IndexReader.CacheHelper;
 import org.apache.lucene.index.LeafReader;
@@ -59,7 +62,7 @@ public final class QuantizedVectorCache implements AutoCloseable {
     private final QuantizationSettings settings;
     private final boolean enabled;
     private final Map<Object, CacheEntry> byCore = new ConcurrentHashMap<>();
-    private final AtomicLong bytes = new AtomicLong();
+    private final MemoryAccount memory;
     private final AtomicLong refusals = new AtomicLong();
     private final ThreadPoolExecutor executor;
     private boolean warm; // Guarded by this.
@@ -70,6 +73,9 @@ public final class QuantizedVectorCache implements AutoCloseable {
     @SuppressWarnings("ThreadPriorityCheck") // Only a hint. The single thread is the real limit.
     public QuantizedVectorCache(QuantizationSettings settings) {
         this.settings = settings;
+        memory =
+                MemoryPool.ofThisProcess()
+                        .open(MemoryUse.OFF_HEAP_QUANTIZED_VECTORS, settings.bytesMax());
         enabled = settings.bytesMax() > 0 && FlatScanner.isAvailable();
         executor =
                 new ThreadPoolExecutor(
@@ -141,12 +147,12 @@ public final class QuantizedVectorCache implements AutoCloseable {
 
     /** Returns the size of all quantized vectors, including those being built. */
     public long bytes() {
-        return bytes.get();
+        return memory.usedBytes();
     }
 
     /** Returns the use of the budget. Each scan of a segment that does not fit is a refusal. */
     public BudgetUsage usage() {
-        return new BudgetUsage(bytes.get(), settings.bytesMax(), refusals.get());
+        return new BudgetUsage(memory.usedBytes(), settings.bytesMax(), refusals.get());
     }
 
     /** Returns the number of segments that are waiting for quantization. */
@@ -198,7 +204,8 @@ public final class QuantizedVectorCache implements AutoCloseable {
     }
 
     private void requestQuantization(LeafReader reader, CacheHelper core, SegmentVectors vectors) {
-        if (bytes.get() + vectors.quantizedBytes() > settings.bytesMax()) {
+        if (memory.usedBytes() + vectors.quantizedBytes() > memory.capacity()) {
+            memory.countRefusal();
             refusals.incrementAndGet();
             return;
         }
@@ -220,7 +227,7 @@ public final class QuantizedVectorCache implements AutoCloseable {
             return;
         }
         try (AutoCloseable _ = reader::decRef) {
-            if (!reserve(vectors.quantizedBytes())) {
+            if (!memory.tryReserve(vectors.quantizedBytes())) {
                 byCore.remove(core.getKey());
                 return;
             }
@@ -259,13 +266,7 @@ public final class QuantizedVectorCache implements AutoCloseable {
 
     private void free(SegmentVectors vectors) {
         vectors.close();
-        bytes.addAndGet(-vectors.quantizedBytes());
-    }
-
-    private boolean reserve(long size) {
-        if (bytes.addAndGet(size) <= settings.bytesMax()) return true;
-        bytes.addAndGet(-size);
-        return false;
+        memory.release(vectors.quantizedBytes());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lynse.engine.text;
 
+import io.lynse.engine.memtable.MemtableIndexes;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.postings.WorkTimer;
 
@@ -17,17 +18,15 @@ import java.util.concurrent.CancellationException;
  * replaced rows. A replacement always appends a row. A run is therefore valid for the views that
  * are at least as large as the view that built it, because they all mask those rows. Thread-safe.
  */
-final class MemtableTextIndex {
+final class MemtableTextIndex implements MemtableIndexes.Index {
     private static final int RUN_ROWS_MAX = 4096;
-    private static final int HEAP_DIVISOR = 32;
 
     private record IndexedRun(TextIndex index, int viewSize) {}
 
     private final TextIndexKey key;
-    private final long bytesMax = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
     private final List<IndexedRun> runs = new ArrayList<>();
     private boolean full;
-    private long buildBytes;
+    private final TextIndexMemory memory = new TextIndexMemory();
 
     MemtableTextIndex(TextIndexKey key) {
         this.key = key;
@@ -42,6 +41,8 @@ final class MemtableTextIndex {
             }
         } catch (CancellationException tooLarge) {
             full = true;
+        } finally {
+            chargeRunsOnly();
         }
         return runs.stream()
                 .takeWhile(run -> run.viewSize() <= view.size())
@@ -66,14 +67,23 @@ final class MemtableTextIndex {
                 && to - endRow(kept - 1) <= RUN_ROWS_MAX) {
             kept--;
         }
-        buildBytes = runs.stream().mapToLong(run -> run.index().ramBytesUsed()).sum();
+        chargeRunsOnly();
         TextIndex index = key.build(view, endRow(kept), to, this::reserve);
         runs.subList(kept, runs.size()).clear();
         runs.add(new IndexedRun(index, view.size()));
     }
 
     private void reserve(long bytes) {
-        buildBytes += bytes;
-        if (buildBytes > bytesMax) throw new CancellationException("the text index does not fit");
+        if (!memory.tryGrow(bytes)) throw new CancellationException("the text index does not fit");
+    }
+
+    /** Releases the memory of the last build, except for its result. */
+    private void chargeRunsOnly() {
+        memory.resize(runs.stream().mapToLong(run -> run.index().ramBytesUsed()).sum());
+    }
+
+    @Override
+    public void discard() {
+        memory.close();
     }
 }

@@ -13,6 +13,9 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.text.TextSearcher;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;
@@ -40,7 +43,9 @@ class SegmentIndexCacheTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger builds = new AtomicInteger();
-    private final SegmentIndexCache cache = new SegmentIndexCache(100_000, nanos::get);
+    private final MemoryPool pool = new MemoryPool(new MemoryPlan(1 << 20, 1 << 30));
+    private final SegmentIndexCache cache =
+            new SegmentIndexCache(pool, MemoryUse.FIELD_INDEXES, 100_000, nanos::get);
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private final CompletableFuture<Boolean> proceed = new CompletableFuture<>();
     private ScratchRows rows;

@@ -29,13 +29,13 @@ class MemtableBudgetTest {
         FakeMemtable(String name, List<String> flushed, long bytes) {
             this.name = name;
             this.flushed = flushed;
-            budget.report(this, bytes);
+            budget.report(this, bytes, 0);
         }
 
         @Override
         public void requestFlush() {
             flushed.add(name);
-            budget.report(this, 0);
+            budget.report(this, 0, 0);
         }
     }
 

@@ -5,6 +5,7 @@ import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.StoreSettings;
+import io.lynse.config.settings.SyslogSettings;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
 import io.lynse.http.auth.KeysFile;
@@ -17,11 +18,13 @@ import io.lynse.http.limit.Limits;
 import io.lynse.http.logs.LogRoutes;
 import io.lynse.http.loki.LokiRoutes;
 import io.lynse.http.meter.HttpMeters;
+import io.lynse.http.meter.MemoryMeters;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.meter.RequestFilter;
 import io.lynse.http.openapi.OpenApiController;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.route.Routes;
+import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.row.RowRoutes;
@@ -34,6 +37,11 @@ import io.lynse.http.tomcat.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.lynse.http.vector.VectorRoutes;
 import io.lynse.maintenance.snapshot.SnapshotSettings;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+import io.lynse.memory.RequestMemory;
 import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
@@ -111,10 +119,7 @@ public class HttpApi {
                     // do not count toward it.
                     Map.entry(
                             "server.max-http-request-header-size",
-                            Math.clamp(
-                                    Runtime.getRuntime().maxMemory() / 4 / CONNECTIONS_MAX,
-                                    16 << 10,
-                                    64 << 10)),
+                            MemoryPlan.ofThisProcess().headerBytesMax(CONNECTIONS_MAX)),
                     // A rejected body is drained up to this size, so that the client can read the
                     // error response.
                     Map.entry("server.tomcat.max-swallow-size", "64MB"),
@@ -200,7 +205,7 @@ public class HttpApi {
                 Path.of(root),
                 settings.maxCollectionVectors(),
                 settings.maxCollectionVectorBytes(),
-                budgets::request);
+                budgets::forWrite);
     }
 
     @Bean
@@ -219,7 +224,8 @@ public class HttpApi {
 
     @Bean
     TomcatCustomizer tomcatCustomizer(HttpApiSettings settings) {
-        return new TomcatCustomizer(Runtime.getRuntime().maxMemory() / 8, settings.drainTimeout());
+        return new TomcatCustomizer(
+                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.LONG_URLS), settings.drainTimeout());
     }
 
     @Bean
@@ -281,19 +287,44 @@ public class HttpApi {
     /** The budgets for all requests in this process, over both HTTP and gRPC. */
     @Bean
     RequestBudgets requestBudgets(HttpApiSettings settings) {
-        return new RequestBudgets(settings.requestHeapBytes(), settings.requestMemoryBytes());
+        return new RequestBudgets(
+                MemoryPool.ofThisProcess(),
+                settings.requestHeapBytes(),
+                settings.requestMemoryBytes());
     }
 
     @Bean
-    FilterRegistrationBean<BodyFilter> bodyFilter(
-            HttpApiSettings settings, RequestBudgets budgets) {
-        return registered(
-                new BodyFilter(
-                        settings.jsonLimit().toBytes(),
-                        settings.payloadLimit().toBytes(),
-                        settings.requestTimeout(),
-                        budgets::request),
-                4);
+    FilterRegistrationBean<Filter> bodyFilter(HttpApiSettings settings, RequestBudgets budgets) {
+        BodyFilter reads = newBodyFilter(settings, budgets::forRead);
+        BodyFilter writes = newBodyFilter(settings, budgets::forWrite);
+        Filter byRoute =
+                (request, response, chain) ->
+                        (RequestBudgets.isWrite(RouteMatch.of(request)) ? writes : reads)
+                                .doFilter(request, response, chain);
+        return registered(byRoute, 4);
+    }
+
+    private static BodyFilter newBodyFilter(
+            HttpApiSettings settings, Supplier<RequestMemory> memory) {
+        return new BodyFilter(
+                settings.jsonLimit().toBytes(),
+                settings.payloadLimit().toBytes(),
+                settings.requestTimeout(),
+                memory);
+    }
+
+    @Bean
+    MemoryMeters memoryMeters() {
+        return new MemoryMeters(MemoryPool.ofThisProcess());
+    }
+
+    /** The syslog listeners enforce their own limit, so all of it counts as used. */
+    @Bean
+    MemoryAccount syslogMemory(SyslogSettings settings) {
+        long bytes = settings.hasListener() ? settings.maxMemory().toBytes() : 0;
+        MemoryAccount account = MemoryPool.ofThisProcess().open(MemoryUse.SYSLOG, bytes);
+        account.set(bytes);
+        return account;
     }
 
     @Bean

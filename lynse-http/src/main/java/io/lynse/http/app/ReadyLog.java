@@ -1,5 +1,7 @@
 package io.lynse.http.app;
 
+import io.lynse.memory.MemoryPlan;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -20,7 +22,7 @@ final class ReadyLog implements ApplicationListener<ApplicationReadyEvent> {
         log.atInfo()
                 .addKeyValue("host", environment.getProperty("server.address"))
                 .addKeyValue("port", environment.getProperty("local.server.port", Integer.class))
-                .addKeyValue("heap_max_mb", Runtime.getRuntime().maxMemory() >> 20)
+                .addKeyValue("heap_max_mb", MemoryPlan.ofThisProcess().heapBytes() >> 20)
                 .addKeyValue("console", consoleUrl(environment))
                 .log("server started");
     }

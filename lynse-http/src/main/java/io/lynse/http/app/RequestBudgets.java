@@ -1,26 +1,43 @@
 package io.lynse.http.app;
 
+import io.lynse.http.routetable.RouteMatch;
 import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryRegion;
 import io.lynse.memory.RequestMemory;
+import io.lynse.memory.RequestMemorySource;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /** The memory budgets for all requests of one process, and their metrics. */
-public final class RequestBudgets implements MeterBinder {
+public final class RequestBudgets implements RequestMemorySource, MeterBinder {
 
-    private final MemoryBudget heap;
-    private final MemoryBudget offHeap;
+    private final MemoryBudget.Pair heap;
+    private final MemoryBudget.Pair offHeap;
 
-    public RequestBudgets(long heapBytes, long offHeapBytes) {
-        heap = new MemoryBudget("on the heap", heapBytes);
-        offHeap = new MemoryBudget("outside the heap", offHeapBytes);
+    public RequestBudgets(MemoryPool pool, long heapBytes, long offHeapBytes) {
+        heap = MemoryBudget.ofRequests(pool, MemoryRegion.HEAP, heapBytes);
+        offHeap = MemoryBudget.ofRequests(pool, MemoryRegion.OFF_HEAP, offHeapBytes);
     }
 
-    /** Returns the memory for a new request. */
-    public RequestMemory request() {
-        return new RequestMemory(heap, offHeap);
+    /** Returns whether the requests of a route use the budgets of writes. */
+    static boolean isWrite(RouteMatch route) {
+        return switch (route.access()) {
+            case WRITE, ADMIN, NODE -> route.declared();
+            case PUBLIC, ANY, READ -> false;
+        };
+    }
+
+    @Override
+    public RequestMemory forRead() {
+        return new RequestMemory(heap.reads(), offHeap.reads());
+    }
+
+    @Override
+    public RequestMemory forWrite() {
+        return new RequestMemory(heap.writes(), offHeap.writes());
     }
 
     @Override
@@ -29,19 +46,25 @@ public final class RequestBudgets implements MeterBinder {
         bind(registry, "off_heap", offHeap);
     }
 
-    private static void bind(MeterRegistry registry, String kind, MemoryBudget budget) {
-        Gauge.builder("lynse.request.memory", budget, MemoryBudget::usedBytes)
+    private static void bind(MeterRegistry registry, String kind, MemoryBudget.Pair budget) {
+        Gauge.builder(
+                        "lynse.request.memory",
+                        budget,
+                        pair -> pair.reads().usedBytes() + pair.writes().usedBytes())
                 .baseUnit("bytes")
                 .tag("kind", kind)
                 .description(
                         "memory that requests currently hold: bodies, decoded data and responses")
                 .register(registry);
-        Gauge.builder("lynse.request.memory.max", budget, MemoryBudget::bytesMax)
+        Gauge.builder("lynse.request.memory.max", budget, pair -> pair.writes().bytesMax())
                 .baseUnit("bytes")
                 .tag("kind", kind)
                 .description("memory that requests may hold at once; further requests get a 429")
                 .register(registry);
-        FunctionCounter.builder("lynse.request.memory.refused", budget, MemoryBudget::rejections)
+        FunctionCounter.builder(
+                        "lynse.request.memory.refused",
+                        budget,
+                        pair -> pair.reads().rejections() + pair.writes().rejections())
                 .tag("kind", kind)
                 .description(
                         "requests rejected because this memory budget was exhausted or too small")

@@ -2,6 +2,8 @@ package io.lynse.http.embedding;
 
 import io.lynse.config.settings.EmbeddingSettings;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.Deadline;
 import io.lynse.model.text.Embedder;
 import io.lynse.model.text.Embedder.Purpose;
@@ -21,7 +23,7 @@ final class CachingEmbedder implements Embedder, AutoCloseable {
     private final EmbeddingSettings settings;
     private final Endpoint endpoint;
     private final VectorCache cache =
-            new VectorCache(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
+            new VectorCache(MemoryPlan.ofThisProcess().bytesMax(MemoryUse.EMBEDDING_CACHE));
     private final Counter cachedTexts;
     private final Counter sentTexts;
     private final Counter failures;

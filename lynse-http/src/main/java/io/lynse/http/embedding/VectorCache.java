@@ -1,5 +1,9 @@
 package io.lynse.http.embedding;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
@@ -13,11 +17,12 @@ final class VectorCache {
     private static final long ENTRY_OVERHEAD_BYTES = 128;
 
     private final LinkedHashMap<String, float[]> entries = new LinkedHashMap<>(16, 0.75f, true);
-    private final long bytesMax;
-    private long bytes;
+    private final MemoryAccount memory;
 
     VectorCache(long bytesMax) {
-        this.bytesMax = bytesMax;
+        memory =
+                MemoryPool.ofThisProcess()
+                        .openEvictable(MemoryUse.EMBEDDING_CACHE, bytesMax, this::evict);
     }
 
     synchronized float @Nullable [] get(String text) {
@@ -27,17 +32,22 @@ final class VectorCache {
     synchronized void put(String text, float[] vector) {
         if (!entries.isEmpty() && entries.sequencedValues().getFirst().length != vector.length) {
             entries.clear();
-            bytes = 0;
+            memory.set(0);
         }
         remove(text);
         entries.put(text, vector);
-        bytes += size(text, vector);
-        while (bytes > bytesMax) remove(entries.sequencedKeySet().getFirst());
+        memory.add(size(text, vector));
+        evict(memory.usedBytes() - memory.capacity());
+    }
+
+    private synchronized void evict(long bytes) {
+        long target = Math.max(0, memory.usedBytes() - bytes);
+        while (memory.usedBytes() > target) remove(entries.sequencedKeySet().getFirst());
     }
 
     synchronized void remove(String text) {
         float[] removed = entries.remove(text);
-        if (removed != null) bytes -= size(text, removed);
+        if (removed != null) memory.release(size(text, removed));
     }
 
     private static long size(String text, float[] vector) {

@@ -12,6 +12,8 @@ import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;
 import io.lynse.http.scope.ScopedLookupTables;
 import io.lynse.maintenance.retention.ActiveLogSettings;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.text.Embedder;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.execution.DistributedQueries;
@@ -42,7 +44,7 @@ public class LogRoutes {
         SingletonSupplier<LogBackend> backend = SingletonSupplier.of(backends::getObject);
         return new DistributedQueries(
                 () -> backend.obtain().shards(),
-                Runtime.getRuntime().maxMemory() / 8,
+                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.COORDINATOR_QUERIES),
                 lookups.getIfAvailable(),
                 embedder.getIfAvailable(() -> Embedder.OFF));
     }

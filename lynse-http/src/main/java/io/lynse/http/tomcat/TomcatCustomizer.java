@@ -1,6 +1,8 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 
 import org.apache.catalina.Valve;
 import org.apache.catalina.core.StandardHost;
@@ -33,7 +35,10 @@ public final class TomcatCustomizer
         }
         long longestQuery = (long) LongQuery.HEAP_FACTOR * LongQuery.BYTES_MAX;
         this.queryBudget =
-                new MemoryBudget("for long URLs", Math.max(queryHeapBytes, longestQuery));
+                new MemoryBudget(
+                        "for long URLs",
+                        MemoryPool.ofThisProcess()
+                                .open(MemoryUse.LONG_URLS, Math.max(queryHeapBytes, longestQuery)));
         this.drainTimeout = drainTimeout;
     }
 

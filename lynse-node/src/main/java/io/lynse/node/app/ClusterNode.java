@@ -89,7 +89,7 @@ class ClusterNode {
                         cluster.replicationFactor()),
                 new MemberSettingsFactory(shard).members(logs, store),
                 new Credentials(node.nodeKeys(), tls, new NodeHostName(shard.hostName())),
-                budgets::request);
+                budgets);
     }
 
     @Bean

@@ -1,5 +1,7 @@
 package io.lynse.query.execution;
 
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.query.aggregate.Aggregation.CountedFields;
 import io.lynse.query.budget.HeapCache;
 import io.lynse.query.budget.QueryBudget;
@@ -23,8 +25,14 @@ final class SegmentCounts {
 
     private final HeapCache<Key, byte[]> tables;
 
+    SegmentCounts() {
+        tables = new HeapCache<>(MemoryUse.SEGMENT_COUNT_CACHE);
+    }
+
     SegmentCounts(long bytesMax) {
-        tables = new HeapCache<>(bytesMax);
+        tables =
+                new HeapCache<>(
+                        MemoryPool.ofThisProcess(), MemoryUse.SEGMENT_COUNT_CACHE, bytesMax);
     }
 
     /** Returns an encoded group table, {@link #TOO_MANY}, or null if the counts are not cached. */

@@ -1,5 +1,10 @@
 package io.lynse.query.execution;
 
+import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+
 /**
  * The resources of the log queries that one process runs for its replicas.
  *
@@ -17,14 +22,19 @@ public record ShardQuerySettings(
                             + " must not be negative");
     }
 
-    /** Returns the settings for this machine. The cache gets at most an eighth of the heap. */
+    /** Returns the settings for this machine. */
     public static ShardQuerySettings defaults(long cacheBytesMax) {
-        Runtime runtime = Runtime.getRuntime();
-        long eighthOfHeap = runtime.maxMemory() / 8;
         return new ShardQuerySettings(
-                runtime.availableProcessors(),
+                Runtime.getRuntime().availableProcessors(),
                 256,
-                eighthOfHeap,
-                Math.min(cacheBytesMax, eighthOfHeap));
+                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.SHARD_QUERIES),
+                cacheBytesMax);
+    }
+
+    /** Creates the budget of the requests in the memory pool of the process. */
+    MemoryBudget newMemoryBudget() {
+        return new MemoryBudget(
+                "of log queries",
+                MemoryPool.ofThisProcess().open(MemoryUse.SHARD_QUERIES, memoryBytesMax));
     }
 }

@@ -1,5 +1,8 @@
 package io.lynse.query.execution;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.query.source.EventSource;
 
 import org.jspecify.annotations.Nullable;
@@ -28,20 +31,22 @@ final class ShardResultCache {
 
     private record CachedResponse(byte[] response, Generation generation) {}
 
-    private final long bytesMax;
+    private final MemoryAccount memory;
     private final LinkedHashMap<Key, CachedResponse> responses =
             new LinkedHashMap<>(16, 0.75f, true);
     private final Map<EventSource, Generation> generations = new WeakHashMap<>();
-    private long bytes;
     private long hits;
     private long misses;
 
+    /** The memory plan can lower the given limit. */
     ShardResultCache(long bytesMax) {
-        this.bytesMax = bytesMax;
+        MemoryPool pool = MemoryPool.ofThisProcess();
+        long limit = Math.min(bytesMax, pool.plan().bytesMax(MemoryUse.RESULT_CACHE));
+        memory = pool.openEvictable(MemoryUse.RESULT_CACHE, limit, this::evict);
     }
 
     synchronized byte @Nullable [] get(EventSource source, Key key) {
-        if (bytesMax == 0) return null;
+        if (memory.bytesMax() == 0) return null;
         Generation previous = generations.get(source);
         if (previous == null || previous.version != key.version) {
             if (previous != null) List.copyOf(previous.keys).forEach(this::remove);
@@ -60,19 +65,24 @@ final class ShardResultCache {
     synchronized void put(EventSource source, Key key, byte[] response) {
         Generation generation = generations.get(source);
         if (generation == null || generation.version != key.version) return;
-        if (sizeOf(key, response) > bytesMax / 4
+        if (sizeOf(key, response) > memory.bytesMax() / 4
                 || responses.putIfAbsent(key, new CachedResponse(response, generation)) != null)
             return;
         generation.keys.add(key);
-        bytes += sizeOf(key, response);
-        while (bytes > bytesMax) remove(responses.sequencedKeySet().getFirst());
+        memory.add(sizeOf(key, response));
+        evict(memory.usedBytes() - memory.capacity());
+    }
+
+    private synchronized void evict(long bytes) {
+        long target = Math.max(0, memory.usedBytes() - bytes);
+        while (memory.usedBytes() > target) remove(responses.sequencedKeySet().getFirst());
     }
 
     private void remove(Key key) {
         CachedResponse cached = responses.remove(key);
         if (cached == null) return;
         cached.generation.keys.remove(key);
-        bytes -= sizeOf(key, cached.response);
+        memory.release(sizeOf(key, cached.response));
     }
 
     private static long sizeOf(Key key, byte[] response) {
@@ -80,7 +90,7 @@ final class ShardResultCache {
     }
 
     synchronized long bytes() {
-        return bytes;
+        return memory.usedBytes();
     }
 
     synchronized long hits() {

@@ -91,7 +91,7 @@ final class GrpcLifecycle implements SmartLifecycle {
                             member.driver(),
                             member.uploader(),
                             owner,
-                            budgets::request,
+                            budgets,
                             settings,
                             resources.settings.catchUp(),
                             resources.snapshotRate,

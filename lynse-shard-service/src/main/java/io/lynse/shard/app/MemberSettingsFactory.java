@@ -5,6 +5,7 @@ import io.lynse.config.settings.ShardSettings;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.IndexMemory;
 import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.member.MemberSettings;
 import io.lynse.shard.replica.MemberDriver;
@@ -96,8 +97,7 @@ public record MemberSettingsFactory(ShardSettings shard) {
         var defaults = IndexMemory.defaults();
         long codeIndexes = bytesOr(shard.codeIndexMemory(), defaults.codeIndexBytes());
         long fieldIndexes = bytesOr(shard.fieldIndexMemory(), defaults.segmentIndexBytes());
-        // Requests and graph builds may use the other half.
-        long heapMax = Runtime.getRuntime().maxMemory() / 2;
+        long heapMax = MemoryPlan.ofThisProcess().indexSettingsBytesMax();
         if (codeIndexes > heapMax - fieldIndexes) {
             throw new IllegalArgumentException(
                     "lynse.code-index-memory and lynse.field-index-memory together exceed half of"

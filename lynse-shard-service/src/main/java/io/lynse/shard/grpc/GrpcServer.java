@@ -15,7 +15,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.config.settings.GrpcSettings;
 import io.lynse.engine.Engine;
-import io.lynse.memory.RequestMemory;
+import io.lynse.memory.RequestMemorySource;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.PersistentState;
@@ -42,7 +42,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * The node's gRPC listener for the data path, the cluster metadata, health checks and reflection.
@@ -79,7 +78,7 @@ public final class GrpcServer {
             MemberDriver member,
             @Nullable CheckpointUploader uploader,
             MetadataOwner owner,
-            Supplier<RequestMemory> memoryFactory,
+            RequestMemorySource memoryFactory,
             GrpcSettings settings,
             CatchUpSettings catchUp,
             RateLimiter snapshotRate,
@@ -166,7 +165,7 @@ public final class GrpcServer {
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
-            Supplier<RequestMemory> memoryFactory,
+            RequestMemorySource memoryFactory,
             GrpcSettings settings,
             CatchUpSettings catchUp,
             Credentials credentials,
@@ -204,7 +203,7 @@ public final class GrpcServer {
             MemberDriver member,
             @Nullable CheckpointUploader uploader,
             MetadataOwner owner,
-            Supplier<RequestMemory> memoryFactory,
+            RequestMemorySource memoryFactory,
             GrpcSettings settings,
             CatchUpSettings catchUp,
             RateLimiter snapshotRate,

@@ -7,6 +7,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
+import io.lynse.memory.RequestMemorySource;
 import io.lynse.model.Deadline;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.replica.MemberDriver;
@@ -22,7 +23,6 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,7 +52,7 @@ public final class MemberEndpoint implements AutoCloseable {
             NodeMembership membership,
             MemberDriver member,
             CheckpointUploader uploader,
-            Supplier<RequestMemory> memoryFactory,
+            RequestMemorySource memoryFactory,
             CatchUpSettings catchUp,
             RateLimiter snapshotRate,
             String version) {

@@ -7,6 +7,7 @@ import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.memory.RequestMemorySource;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
@@ -100,7 +101,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /**
  * Implements the {@code Shard} gRPC service for one engine. Its methods run on virtual threads and
@@ -117,7 +117,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final MemberDriver member;
     private final @Nullable CheckpointUploader uploader;
     private final LeaseGate leases;
-    private final Supplier<RequestMemory> memoryFactory;
+    private final RequestMemorySource memoryFactory;
     private final long entryBytesMax;
     private final String version;
     private final StaleEpochCounter staleEpochCounter;
@@ -145,7 +145,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             NodeMembership membership,
             MemberDriver member,
             @Nullable CheckpointUploader uploader,
-            Supplier<RequestMemory> memoryFactory,
+            RequestMemorySource memoryFactory,
             long entryBytesMax,
             String version,
             StaleEpochCounter staleEpochCounter,
@@ -161,7 +161,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.version = version;
         this.staleEpochCounter = staleEpochCounter;
         this.executor = executor;
-        this.reads = new ReadCalls(member, memoryFactory, entryBytesMax, executor);
+        this.reads = new ReadCalls(member, memoryFactory::forRead, entryBytesMax, executor);
         this.searches = new SearchHandlers(engine, reads);
         this.pages = new PageHandlers(engine, reads);
         this.values = new ValueHandlers(engine, reads);
@@ -188,7 +188,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                     }
                 };
         return new WriteCall(
-                Replies.toleratingCancel(reply), appender, memoryFactory.get(), entryBytesMax);
+                Replies.toleratingCancel(reply), appender, memoryFactory.forWrite(), entryBytesMax);
     }
 
     @Override
@@ -214,7 +214,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         member.read(Fences.fence(fence), Fences.consistency(fence), deadline);
         CollectionId collection = collection(request.getOptions().getCollectionId());
         float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
-        try (RequestMemory memory = memoryFactory.get()) {
+        try (RequestMemory memory = memoryFactory.forRead()) {
             var hits =
                     engine.search(
                             collection,
@@ -232,7 +232,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     public StreamObserver<Chunk> batchSearch(StreamObserver<Chunk> reply) {
         var out = new ChunkedReply(reply);
         return new ChunkedRequest(
-                memoryFactory.get(),
+                memoryFactory.forRead(),
                 entryBytesMax,
                 assembled -> out.send(executor, assembled.memory(), () -> batchSearch(assembled)),
                 out::fail);

@@ -1,9 +1,7 @@
 package io.lynse.shard.host;
 
-import io.lynse.memory.RequestMemory;
+import io.lynse.memory.RequestMemorySource;
 import io.lynse.shard.member.MemberResources;
-
-import java.util.function.Supplier;
 
 /**
  * What a host provides to each of its members.
@@ -13,5 +11,5 @@ import java.util.function.Supplier;
 record HostResources(
         MemberResources shared,
         HostMetrics metrics,
-        Supplier<RequestMemory> memoryFactory,
+        RequestMemorySource memoryFactory,
         String version) {}

@@ -1,6 +1,6 @@
 package io.lynse.shard.host;
 
-import io.lynse.memory.RequestMemory;
+import io.lynse.memory.RequestMemorySource;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
@@ -69,7 +69,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
             HostDirectory directory,
             MetadataOwner owner,
             Credentials credentials,
-            Supplier<RequestMemory> memoryFactory) {
+            RequestMemorySource memoryFactory) {
         this.settings = settings;
         this.directory = directory;
         this.owner = owner;
@@ -107,7 +107,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
             HostSettings settings,
             MemberSettings memberSettings,
             Credentials credentials,
-            Supplier<RequestMemory> memoryFactory) {
+            RequestMemorySource memoryFactory) {
         requireFreePort(settings);
         HostDirectory directory = openDirectory(settings);
         MetadataOwner owner;

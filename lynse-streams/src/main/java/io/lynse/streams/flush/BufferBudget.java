@@ -1,5 +1,7 @@
 package io.lynse.streams.flush;
 
+import io.lynse.memory.MemoryAccount;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
@@ -7,7 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Limits the memtables of all replicas of a process. Above half of the budget, the replica with the
- * most buffered bytes flushes. Above the budget, apply threads wait. Thread-safe.
+ * most buffered bytes flushes. Above the budget, apply threads wait. The budget shrinks to its
+ * guaranteed part while the memory pool is full. Thread-safe.
  */
 public final class BufferBudget {
     /** A replica can also stop flushing without a notification, when its disk fills up. */
@@ -25,12 +28,12 @@ public final class BufferBudget {
         void requestFlush();
     }
 
-    private final long bytesMax;
+    private final MemoryAccount memory;
     private final StreamCounters counters;
     private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
 
-    public BufferBudget(long bytesMax, StreamCounters counters) {
-        this.bytesMax = bytesMax;
+    public BufferBudget(MemoryAccount memory, StreamCounters counters) {
+        this.memory = memory;
         this.counters = counters;
     }
 
@@ -50,11 +53,24 @@ public final class BufferBudget {
     }
 
     boolean isExceeded() {
-        return usedBytes() > bytesMax;
+        return exceeds(recordUsage());
     }
 
     boolean isUnderPressure() {
-        return usedBytes() > bytesMax / 2;
+        return exceeds(2 * recordUsage());
+    }
+
+    private boolean exceeds(long bytes) {
+        return bytes > memory.guaranteedBytes() && bytes > memory.capacity();
+    }
+
+    /** Reports the current size to the memory pool, and returns it. */
+    private long recordUsage() {
+        synchronized (memory) {
+            long bytes = usedBytes();
+            memory.set(bytes);
+            return bytes;
+        }
     }
 
     /**
@@ -105,6 +121,7 @@ public final class BufferBudget {
     }
 
     synchronized void onReleased() {
+        recordUsage();
         notifyAll();
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.streams.remote;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryUse;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.budget.HeapCache;
 import io.lynse.query.source.EventChunk;
@@ -53,7 +54,6 @@ import java.util.function.Supplier;
  */
 public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SegmentCache.class);
-    private static final int FRAMES_HEAP_DIVISOR = 128;
     private static final String SUFFIX = ".cached";
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -88,7 +88,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
 
     private final SummaryCache summaries = new SummaryCache(this::execute);
     private final HeapCache<FrameKey, ObjectRange> frames =
-            new HeapCache<>(Runtime.getRuntime().maxMemory() / FRAMES_HEAP_DIVISOR);
+            new HeapCache<>(MemoryUse.REMOTE_FRAME_CACHE);
 
     // Least recently used first.
     private final Map<SegmentObject, CachedFile> files = new LinkedHashMap<>(16, 0.75f, true);

@@ -1,5 +1,6 @@
 package io.lynse.streams.remote;
 
+import io.lynse.memory.MemoryUse;
 import io.lynse.query.budget.HeapCache;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
@@ -26,13 +27,12 @@ import java.util.function.Supplier;
 final class SummaryCache {
     private static final int PARALLEL_CHUNKS = 16;
     private static final long SUMMARY_BYTES_MAX = 1 << 20;
-    private static final int HEAP_DIVISOR = 32;
 
     /** Bounds the requests to the store and the open chunk readers of the whole process. */
     private final Semaphore chunkReads = new Semaphore(PARALLEL_CHUNKS, true);
 
     private final HeapCache<SegmentObject, CompletableFuture<Optional<SegmentSummary>>> summaries =
-            new HeapCache<>(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+            new HeapCache<>(MemoryUse.REMOTE_SUMMARY_CACHE);
     private final Map<SegmentObject, CompletableFuture<Optional<SegmentSummary>>> running =
             new ConcurrentHashMap<>();
     private final Executor threads;

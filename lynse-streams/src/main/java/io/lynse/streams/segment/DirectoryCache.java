@@ -1,5 +1,9 @@
 package io.lynse.streams.segment;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.streams.segment.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,8 @@ final class DirectoryCache {
     /** The key of a chunk whose directory is never cached. */
     static final long NO_KEY = -1;
 
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+    private static final long BYTES_MAX =
+            MemoryPlan.ofThisProcess().bytesMax(MemoryUse.CHUNK_DIRECTORY_CACHE);
     private static final long ENTRY_BYTES_MAX = 64 << 10;
 
     /** The approximate heap size of the description of one column, without its name. */
@@ -29,7 +34,10 @@ final class DirectoryCache {
 
     private static final AtomicReferenceArray<@Nullable CachedDirectory> SLOTS =
             new AtomicReferenceArray<>(Math.clamp(BYTES_MAX / (8 * COLUMN_BYTES), 1, 1 << 18));
-    private static final AtomicLong USED_BYTES = new AtomicLong();
+    private static final MemoryAccount MEMORY =
+            MemoryPool.ofThisProcess()
+                    .openEvictable(
+                            MemoryUse.CHUNK_DIRECTORY_CACHE, BYTES_MAX, DirectoryCache::evict);
     private static final AtomicLong NEXT_KEY = new AtomicLong();
 
     private record CachedDirectory(long key, ChunkDirectory directory, long bytes) {}
@@ -52,9 +60,19 @@ final class DirectoryCache {
         long bytes = (directory.fields().size() + 2L) * COLUMN_BYTES + in.position();
         if (chunk.cacheKey() == NO_KEY || bytes > ENTRY_BYTES_MAX) return directory;
         replace(slot, new CachedDirectory(chunk.cacheKey(), directory, bytes));
-        while (USED_BYTES.get() > BYTES_MAX)
-            replace(ThreadLocalRandom.current().nextInt(SLOTS.length()), null);
+        evict(MEMORY.usedBytes() - MEMORY.capacity());
         return directory;
+    }
+
+    /** Frees entries from a random slot on, and visits each slot at most once. */
+    private static void evict(long bytes) {
+        if (bytes <= 0) return;
+        long target = Math.max(0, MEMORY.usedBytes() - bytes);
+        int first = ThreadLocalRandom.current().nextInt(SLOTS.length());
+        for (int i = 0; i < SLOTS.length() && MEMORY.usedBytes() > target; i++) {
+            int slot = (first + i) % SLOTS.length();
+            if (SLOTS.get(slot) != null) replace(slot, null);
+        }
     }
 
     /** Frees the entry of a chunk whose segment is closed. */
@@ -63,11 +81,11 @@ final class DirectoryCache {
         CachedDirectory cached = SLOTS.get(slot);
         if (cached != null
                 && cached.key == chunk.cacheKey()
-                && SLOTS.compareAndSet(slot, cached, null)) USED_BYTES.addAndGet(-cached.bytes);
+                && SLOTS.compareAndSet(slot, cached, null)) MEMORY.release(cached.bytes);
     }
 
     private static void replace(int slot, @Nullable CachedDirectory entry) {
         CachedDirectory old = SLOTS.getAndSet(slot, entry);
-        USED_BYTES.addAndGet((entry == null ? 0 : entry.bytes) - (old == null ? 0 : old.bytes));
+        MEMORY.add((entry == null ? 0 : entry.bytes) - (old == null ? 0 : old.bytes));
     }
 }

@@ -1,6 +1,10 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.BudgetUsage;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.util.IORunnable;
@@ -12,22 +16,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Admission control and statistics for the graph builds of a node. Graphs are built on the heap, so
- * only one build runs at a time, and a build that would not fit is rejected. Thread-safe.
+ * only one build runs at a time, and a build that could never fit is rejected. A build waits while
+ * running requests hold the memory that it needs. Thread-safe.
  */
 public final class GraphBuilds {
 
-    /**
-     * A graph build may use a quarter of the heap. Requests use another quarter (see
-     * docs/reference/limits.md).
-     */
-    private static final int HEAP_DIVISOR = 4;
-
-    /** The upper levels of loaded graphs may use an eighth of the heap. */
-    private static final int LOADED_HEAP_DIVISOR = 8;
-
     private static final long CANCEL_CHECK_MILLIS = 50;
 
-    private final long heapMax;
+    private final MemoryAccount heap;
     private final GraphMemory memory;
     private final Semaphore buildPermit = new Semaphore(1, true);
 
@@ -37,17 +33,21 @@ public final class GraphBuilds {
      * @param heapMax the heap in bytes that one graph build may use
      */
     GraphBuilds(long heapMax, GraphMemory memory) {
-        this.heapMax = heapMax;
+        this.heap = MemoryPool.ofThisProcess().open(MemoryUse.GRAPH_BUILDS, heapMax);
         this.memory = memory;
     }
 
-    /** Returns an instance with the default heap limits, and no off-heap limits. */
+    /** Returns an instance with the default limits. */
     public static GraphBuilds ofThisProcess() {
-        return ofThisProcess(Long.MAX_VALUE, Long.MAX_VALUE, true);
+        MemoryPlan plan = MemoryPlan.ofThisProcess();
+        return ofThisProcess(
+                plan.bytesMax(MemoryUse.OFF_HEAP_LOADED_GRAPHS),
+                plan.bytesMax(MemoryUse.OFF_HEAP_GRAPH_BUILDS),
+                true);
     }
 
     /**
-     * Returns an instance that allows a build to use a quarter of the JVM's maximum heap.
+     * Returns an instance with the heap limits of the memory plan.
      *
      * @param loadedBytesMax the off-heap limit for all loaded graphs
      * @param buildBytesMax the off-heap limit for the codes of one build
@@ -55,10 +55,14 @@ public final class GraphBuilds {
      */
     public static GraphBuilds ofThisProcess(
             long loadedBytesMax, long buildBytesMax, boolean codes) {
-        long heap = Runtime.getRuntime().maxMemory();
+        MemoryPlan plan = MemoryPlan.ofThisProcess();
         return new GraphBuilds(
-                heap / HEAP_DIVISOR,
-                new GraphMemory(loadedBytesMax, heap / LOADED_HEAP_DIVISOR, buildBytesMax, codes));
+                plan.bytesMax(MemoryUse.GRAPH_BUILDS),
+                new GraphMemory(
+                        loadedBytesMax,
+                        plan.bytesMax(MemoryUse.LOADED_GRAPHS),
+                        buildBytesMax,
+                        codes));
     }
 
     /** Returns the use of the off-heap budget for loaded graphs. */
@@ -77,7 +81,7 @@ public final class GraphBuilds {
 
     /** Returns the heap in bytes that one graph build may use. */
     public long heapMax() {
-        return heapMax;
+        return heap.bytesMax();
     }
 
     /** Returns the totals for all collections, including dropped ones. */
@@ -101,7 +105,9 @@ public final class GraphBuilds {
             throws IOException {
         // The merge is larger than planned. Abort it instead of failing it, because a failed merge
         // closes the IndexWriter.
-        if (GraphHeapEstimate.bytes(rows, spec.m()) > heapMax) {
+        long heapBytes = GraphHeapEstimate.bytes(rows, spec.m());
+        if (heapBytes > heapMax()) {
+            heap.countRefusal();
             throw new MergePolicy.MergeAbortedException(
                     "a graph of " + rows + " rows would not fit in the heap");
         }
@@ -110,7 +116,7 @@ public final class GraphBuilds {
         nodeCounter.begin(rows, progress);
         collectionCounter.begin(rows, progress);
         boolean done = false;
-        try {
+        try (var _ = BuildMemory.await(heap, heapBytes, checkAborted)) {
             build.run();
             done = true;
         } finally {

@@ -8,6 +8,9 @@ import io.lynse.engine.index.graph.Links;
 import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.row.RowDocument;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
@@ -43,9 +46,9 @@ final class GraphMemory {
 
     private static final int IDLE_SECONDS = 5;
 
-    private final long offHeapBytesMax;
-    private final long heapBytesMax;
-    private final long buildBytesMax;
+    private final MemoryAccount offHeap;
+    private final MemoryAccount heap;
+    private final MemoryAccount builds;
     private final boolean allowsCodes;
 
     /** Its one thread ends when it is idle, so the executor needs no shutdown. */
@@ -61,8 +64,6 @@ final class GraphMemory {
     private final AtomicBoolean warmUpRequested = new AtomicBoolean();
 
     // Guarded by this.
-    private long offHeapBytes;
-    private long heapBytes;
     private long refusals;
 
     /** The bytes that graphs take from each budget. */
@@ -80,6 +81,7 @@ final class GraphMemory {
         private final Size size;
         private final Arena links = Arena.ofShared();
         private @Nullable GraphCodes codes;
+        private @Nullable BuildMemory build;
 
         private Lease(Size size) {
             this.size = size;
@@ -98,13 +100,15 @@ final class GraphMemory {
             if (codes != null) codes.close();
             links.close();
             release(size);
+            if (build != null) build.close();
         }
     }
 
     GraphMemory(long offHeapBytesMax, long heapBytesMax, long buildBytesMax, boolean codes) {
-        this.offHeapBytesMax = offHeapBytesMax;
-        this.heapBytesMax = heapBytesMax;
-        this.buildBytesMax = buildBytesMax;
+        MemoryPool pool = MemoryPool.ofThisProcess();
+        offHeap = pool.open(MemoryUse.OFF_HEAP_LOADED_GRAPHS, offHeapBytesMax);
+        heap = pool.open(MemoryUse.LOADED_GRAPHS, heapBytesMax);
+        builds = pool.open(MemoryUse.OFF_HEAP_GRAPH_BUILDS, buildBytesMax);
         allowsCodes = codes && ScanKernels.best() == ScanKernels.SIMD;
     }
 
@@ -115,16 +119,16 @@ final class GraphMemory {
 
     /** Returns the reserved part of both budgets for loaded graphs. */
     synchronized long bytes() {
-        return offHeapBytes + heapBytes;
+        return offHeap.usedBytes() + heap.usedBytes();
     }
 
     synchronized BudgetUsage usage() {
-        return new BudgetUsage(offHeapBytes, offHeapBytesMax, refusals);
+        return new BudgetUsage(offHeap.usedBytes(), offHeap.bytesMax(), refusals);
     }
 
     /** Returns the number of rows whose codes fit in the budget of a build. */
     long buildRowsMax(int dimension) {
-        return allowsCodes ? buildBytesMax / GraphCodes.bytes(1, dimension) : Long.MAX_VALUE;
+        return allowsCodes ? builds.bytesMax() / GraphCodes.bytes(1, dimension) : Long.MAX_VALUE;
     }
 
     /**
@@ -137,7 +141,7 @@ final class GraphMemory {
             FloatVectorValues vectors, GraphSpec spec, IORunnable checkAborted) throws IOException {
         if (!allowsCodes || !GraphCodes.supports(spec.metric())) return null;
         long bytes = GraphCodes.bytes(vectors.size(), vectors.dimension());
-        var excess = new Size(Math.max(0, bytes - buildBytesMax), 0);
+        var excess = new Size(Math.max(0, bytes - builds.bytesMax()), 0);
         if (excess.offHeap > 0 && !reserve(excess, Size.ZERO)) {
             log.atWarn()
                     .addKeyValue("rows", vectors.size())
@@ -149,6 +153,7 @@ final class GraphMemory {
         }
         var lease = new Lease(excess);
         try {
+            lease.build = BuildMemory.await(builds, bytes - excess.offHeap, checkAborted);
             lease.codes = GraphCodes.of(vectors, spec.metric(), checkAborted);
             return lease;
         } catch (IOException | RuntimeException | Error failure) {
@@ -174,7 +179,7 @@ final class GraphMemory {
         GraphReader graph = loadableGraph(segment);
         if (graph == null || !graph.tryBeginLoad(this, segment)) return;
         Size size = size(segment, graph.spec());
-        if (!fits(size, Size.ZERO)) {
+        if (!fits(size)) {
             refuse(segment, graph, size);
             return;
         }
@@ -309,36 +314,36 @@ final class GraphMemory {
     /** Returns a description of the budget that the graph exceeds. */
     private synchronized String countRefusal(Size size) {
         refusals++;
-        return heapBytes + size.heap > heapBytesMax
-                ? shortage(size.heap, heapBytes, heapBytesMax)
-                        + "; start the node with a larger heap (-Xmx)"
-                : shortage(size.offHeap, offHeapBytes, offHeapBytesMax)
-                        + "; add memory, or raise lynse.graph-memory";
+        boolean lacksHeap = size.heap > heap.capacity() - heap.usedBytes();
+        (lacksHeap ? heap : offHeap).countRefusal();
+        return lacksHeap
+                ? shortage(size.heap, heap) + "; start the node with a larger heap (-Xmx)"
+                : shortage(size.offHeap, offHeap) + "; add memory, or raise lynse.graph-memory";
     }
 
-    private static String shortage(long needed, long used, long limit) {
+    private static String shortage(long needed, MemoryAccount account) {
         return Math.ceilDiv(needed, 1 << 20)
                 + " MiB, and other graphs use "
-                + (used >> 20)
+                + (account.usedBytes() >> 20)
                 + " of "
-                + (limit >> 20)
+                + (account.capacity() >> 20)
                 + " MiB";
     }
 
-    private synchronized boolean fits(Size size, Size replaced) {
-        return offHeapBytes - replaced.offHeap + size.offHeap <= offHeapBytesMax
-                && heapBytes - replaced.heap + size.heap <= heapBytesMax;
+    private boolean fits(Size size) {
+        return size.offHeap <= offHeap.capacity() - offHeap.usedBytes()
+                && size.heap <= heap.capacity() - heap.usedBytes();
     }
 
     private synchronized boolean reserve(Size size, Size replaced) {
-        if (!fits(size, replaced)) return false;
-        offHeapBytes += size.offHeap;
-        heapBytes += size.heap;
-        return true;
+        if (!offHeap.tryReserve(size.offHeap, replaced.offHeap)) return false;
+        if (heap.tryReserve(size.heap, replaced.heap)) return true;
+        offHeap.release(size.offHeap);
+        return false;
     }
 
     private synchronized void release(Size size) {
-        offHeapBytes -= size.offHeap;
-        heapBytes -= size.heap;
+        offHeap.release(size.offHeap);
+        heap.release(size.heap);
     }
 }

@@ -4,7 +4,7 @@ import io.lynse.engine.index.StreamingVectorsWriter;
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.half.HalfFlatFormat;
 import io.lynse.engine.row.RowDocument;
-import io.lynse.memory.MachineResources;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
@@ -51,7 +51,8 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
      * Larger vector files may not stay in the page cache. Searches read them through a second
      * mapping without read-ahead, because each miss would otherwise read hundreds of kilobytes.
      */
-    private static final long RANDOM_ACCESS_BYTES_MIN = MachineResources.memoryBytes() / 32;
+    private static final long RANDOM_ACCESS_BYTES_MIN =
+            MemoryPlan.ofThisProcess().pageCachedFileBytesMax();
 
     private final ElementType elements;
     private final @Nullable GraphBuilds builds;

@@ -1,0 +1,173 @@
+package io.lynse.memory;
+
+import com.sun.management.OperatingSystemMXBean;
+
+import java.lang.management.ManagementFactory;
+
+/**
+ * Divides the memory of a process. No other class derives a limit from the size of the heap or of
+ * the machine.
+ *
+ * <p>Each {@link MemoryRegion} has a parent limit, and each {@link MemoryUse} has an {@link
+ * Allowance}. The guaranteed parts and the headrooms take about two fifths of the heap's parent
+ * limit, and are never lent. The uses compete for the rest, each up to its own maximum. The maxima
+ * therefore add up to more than the parent limit, but the memory that is held at once does not.
+ * {@link MemoryPool} enforces this.
+ *
+ * @param heapBytes the maximum heap
+ * @param machineBytes the machine's physical memory, or the container's limit
+ */
+public record MemoryPlan(long heapBytes, long machineBytes) {
+
+    private static final long MIB = 1 << 20;
+
+    /** The heap of Spring, Tomcat, gRPC, the metadata and the open members of an idle node. */
+    private static final long HEAP_BASELINE_BYTES = 64 * MIB;
+
+    /** The JVM's code, classes, thread stacks and collector tables, and the network buffers. */
+    private static final long NATIVE_BASELINE_BYTES = 256 * MIB;
+
+    private static final MemoryPlan OF_THIS_PROCESS =
+            new MemoryPlan(
+                    Runtime.getRuntime().maxMemory(),
+                    ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                            .getTotalMemorySize());
+
+    /**
+     * The share of one use.
+     *
+     * @param guaranteedBytes the part of {@code bytesMax} that no other use can take
+     * @param headroomBytes additional memory that only small requests may use
+     * @param bytesMax the default limit, which applies while the parent limit has room
+     */
+    public record Allowance(long guaranteedBytes, long headroomBytes, long bytesMax) {
+
+        private static Allowance upTo(long bytesMax) {
+            return new Allowance(0, 0, bytesMax);
+        }
+
+        /** Returns the memory that is set aside even while the use is idle. */
+        public long reservedBytes() {
+            return guaranteedBytes + headroomBytes;
+        }
+    }
+
+    public MemoryPlan {
+        if (heapBytes < 1 || machineBytes < 1) {
+            throw new IllegalArgumentException(
+                    "memory sizes must be positive: " + heapBytes + " and " + machineBytes);
+        }
+    }
+
+    public static MemoryPlan ofThisProcess() {
+        return OF_THIS_PROCESS;
+    }
+
+    public Allowance allowance(MemoryUse use) {
+        long heap = heapBytes;
+        long machine = machineBytes;
+        long offHeapHeadroom = Math.min(machine / 64, 64 * MIB);
+        return switch (use) {
+            // Reads and writes share one maximum. Only the guaranteed part of writes is exempt.
+            case WRITE_REQUESTS -> new Allowance(heap / 64 * 3, heap / 32, heap / 4);
+            case READ_REQUESTS -> new Allowance(0, heap / 32, heap / 4);
+            case LONG_URLS -> new Allowance(0, heap / 128, heap / 8);
+            case COORDINATOR_QUERIES, SHARD_QUERIES -> new Allowance(0, heap / 32, heap / 8);
+            case VECTOR_MEMTABLES -> memtables(memtableBytesMax() / memtableHeapWeight());
+            case LOG_MEMTABLES -> memtables(Math.clamp(heap / 8, 8 * MIB, 256 * MIB));
+            case FLUSH_BUFFERS -> new Allowance(heap / 128, 0, heap / 4);
+            case MEMTABLE_TEXT_INDEXES -> Allowance.upTo(heap / 16);
+            case GRAPH_BUILDS -> Allowance.upTo(heap / 4);
+            case LOADED_GRAPHS, CODE_INDEXES, FIELD_INDEXES, RESULT_CACHE ->
+                    Allowance.upTo(heap / 8);
+            case SYSLOG -> Allowance.upTo(48 * MIB);
+            case FILTER_CACHE -> Allowance.upTo(heap / 20);
+            case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
+            case REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);
+            case CHUNK_DIRECTORY_CACHE -> Allowance.upTo(heap / 64);
+            case SEGMENT_COUNT_CACHE, REMOTE_FRAME_CACHE -> Allowance.upTo(heap / 128);
+
+            case OFF_HEAP_WRITE_REQUESTS ->
+                    new Allowance(machine / 32, offHeapHeadroom, machine / 4);
+            case OFF_HEAP_READ_REQUESTS -> new Allowance(0, offHeapHeadroom, machine / 4);
+            case OFF_HEAP_VECTOR_MEMTABLES ->
+                    new Allowance(memtableBytesMax(), 0, memtableBytesMax());
+            case OFF_HEAP_GRAPH_BUILDS, OFF_HEAP_QUANTIZED_VECTORS -> Allowance.upTo(machine / 8);
+            case OFF_HEAP_LOADED_GRAPHS -> Allowance.upTo(loadedGraphBytesMax());
+        };
+    }
+
+    /** Returns the default limit of a use. */
+    public long bytesMax(MemoryUse use) {
+        return allowance(use).bytesMax();
+    }
+
+    /**
+     * Returns the memory that all uses of a region may hold together. The collector gets a quarter
+     * of the heap. If the region is too small for its baseline, the limit still lets each use reach
+     * its maximum alone.
+     */
+    public long limit(MemoryRegion region) {
+        long available =
+                switch (region) {
+                    case HEAP ->
+                            Math.max(heapBytes / 4 * 3 - HEAP_BASELINE_BYTES, heapBytes / 8 * 5);
+                    case OFF_HEAP -> machineBytes - heapBytes - NATIVE_BASELINE_BYTES;
+                };
+        long reserved = 0;
+        long largest = 0;
+        for (MemoryUse use : MemoryUse.values()) {
+            // Syslog has a fixed size, and is off by default.
+            if (use.region() != region || use == MemoryUse.SYSLOG) continue;
+            Allowance allowance = allowance(use);
+            reserved += allowance.reservedBytes();
+            largest = Math.max(largest, allowance.bytesMax() - allowance.guaranteedBytes());
+        }
+        return Math.max(available, reserved + largest);
+    }
+
+    private Allowance memtables(long bytesMax) {
+        return new Allowance(Math.min(heapBytes / 32, bytesMax), 0, bytesMax);
+    }
+
+    /** A small container also needs memory for the heap and for requests. */
+    private long memtableBytesMax() {
+        return Math.min(256 * MIB, machineBytes / 8);
+    }
+
+    /**
+     * Graphs get two fifths of the memory, or less if builds and the page cache would lack room.
+     */
+    private long loadedGraphBytesMax() {
+        long available = (machineBytes - heapBytes - NATIVE_BASELINE_BYTES - 256 * MIB) / 3 * 2;
+        return Math.clamp(available, machineBytes / 16 * 3, machineBytes / 5 * 2);
+    }
+
+    /**
+     * Returns the weight of a heap byte relative to an off-heap byte in the size of a vector
+     * memtable. Its limits are sized for off-heap memory, which is more plentiful.
+     */
+    public long memtableHeapWeight() {
+        return Math.max(1, (1L << 30) / heapBytes);
+    }
+
+    /** Returns the most that the Lucene writer of one collection may buffer. */
+    public long flushBufferBytesMax() {
+        return Math.clamp(heapBytes / 8, 4 * MIB, 64 * MIB);
+    }
+
+    /** Returns the most that the configured limits of code and field indexes may add up to. */
+    public long indexSettingsBytesMax() {
+        return heapBytes / 2;
+    }
+
+    /** Returns the size of the buffer that the HTTP server allocates for a request's headers. */
+    public int headerBytesMax(int connectionsMax) {
+        return Math.clamp(heapBytes / 4 / connectionsMax, 16 << 10, 64 << 10);
+    }
+
+    /** Returns the size above which a file may not stay in the page cache. */
+    public long pageCachedFileBytesMax() {
+        return machineBytes / 32;
+    }
+}

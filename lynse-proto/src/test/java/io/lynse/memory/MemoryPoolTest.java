@@ -1,0 +1,230 @@
+package io.lynse.memory;
+
+import static io.lynse.memory.MemoryRegion.HEAP;
+import static io.lynse.memory.MemoryRegion.OFF_HEAP;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+class MemoryPoolTest {
+
+    private static final long KIB = 1 << 10;
+    private static final long MIB = 1 << 20;
+
+    private final MemoryPlan plan = new MemoryPlan(512 * MIB, 4096 * MIB);
+    private final MemoryPool pool = new MemoryPool(plan);
+
+    /** The pool references accounts weakly. */
+    private final List<Object> retained = new ArrayList<>();
+
+    private final class Evictable {
+        final MemoryAccount account;
+
+        Evictable(MemoryUse use) {
+            account = pool.openEvictable(use, plan.bytesMax(use), this::evict);
+            assertThat(account.tryReserve(account.bytesMax())).isTrue();
+        }
+
+        private void evict(long bytes) {
+            account.release(Math.min(bytes, account.usedBytes()));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allUsesTogetherStayWithinTheParentLimit(MemoryRegion region) {
+        List<MemoryAccount> accounts = new ArrayList<>();
+        for (MemoryUse use : MemoryUse.values()) accounts.add(pool.open(use));
+
+        accounts.parallelStream().forEach(MemoryPoolTest::fill);
+
+        MemoryUsage usage = pool.usage(region);
+        assertThat(usage.usedBytes()).isBetween(usage.bytesMax() / 2, usage.bytesMax());
+        assertThat(usage.bytesMax()).isEqualTo(plan.limit(region));
+        assertThat(accounts).allMatch(account -> account.usedBytes() >= account.guaranteedBytes());
+    }
+
+    @Test
+    void accountsOfSeveralNodesShareTheParentLimit() {
+        List<MemoryAccount> nodes =
+                IntStream.range(0, 5).mapToObj(_ -> pool.open(MemoryUse.GRAPH_BUILDS)).toList();
+
+        nodes.forEach(MemoryPoolTest::fill);
+
+        assertThat(nodes.stream().mapToLong(MemoryAccount::usedBytes).sum())
+                .isBetween(128 * MIB, plan.limit(HEAP));
+    }
+
+    @Test
+    void cachesGiveMemoryBackBeforeIndexes() {
+        var cache = new Evictable(MemoryUse.RESULT_CACHE);
+        var indexes = new Evictable(MemoryUse.FIELD_INDEXES);
+        MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
+
+        assertThat(build.tryReserve(100 * MIB)).isTrue();
+        assertThat(cache.account.usedBytes()).isEqualTo(28 * MIB);
+        assertThat(cache.account.capacity()).isEqualTo(28 * MIB);
+        assertThat(indexes.account.usedBytes()).isEqualTo(64 * MIB);
+
+        assertThat(pool.open(MemoryUse.SHARD_QUERIES).tryReserve(60 * MIB)).isTrue();
+        assertThat(cache.account.usedBytes()).isZero();
+        assertThat(indexes.account.usedBytes()).isEqualTo(32 * MIB);
+        assertThat(build.usedBytes()).isEqualTo(100 * MIB);
+    }
+
+    @Test
+    void aReservationThatCannotFitEvictsNothing() {
+        var cache = new Evictable(MemoryUse.RESULT_CACHE);
+        MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
+        build.add(128 * MIB);
+
+        assertThat(pool.open(MemoryUse.READ_REQUESTS).tryReserve(100 * MIB)).isFalse();
+
+        assertThat(cache.account.usedBytes()).isEqualTo(64 * MIB);
+        assertThat(build.usedBytes()).isEqualTo(128 * MIB);
+    }
+
+    @Test
+    void aClaimWaitsForRunningRequestsButNotForResidentMemory() {
+        MemoryAccount reads = pool.open(MemoryUse.READ_REQUESTS);
+        MemoryAccount graphs = pool.open(MemoryUse.LOADED_GRAPHS);
+        MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
+        graphs.add(80 * MIB);
+        reads.add(50 * MIB);
+
+        build.add(128 * MIB);
+        assertThat(build.awaitsRelease()).isTrue();
+        assertThat(reads.tryReserve(MIB)).isFalse();
+
+        reads.release(50 * MIB);
+        assertThat(build.awaitsRelease()).isFalse();
+        assertThat(graphs.usedBytes()).isEqualTo(80 * MIB);
+    }
+
+    @Test
+    void aConfiguredLimitAboveTheDefaultTakesEffect() {
+        MemoryBudget.Pair requests = MemoryBudget.ofRequests(pool, HEAP, 300 * MIB);
+
+        requests.reads().share().grow(300 * MIB);
+
+        assertThat(pool.usage(HEAP).bytesMax()).isEqualTo(plan.limit(HEAP) + 172 * MIB);
+        assertThat(requests.reads().usedBytes()).isEqualTo(300 * MIB);
+    }
+
+    @Test
+    void smallRequestsSucceedWhileLargeOnesHaveFilledEverything() {
+        MemoryBudget.Pair heap = MemoryBudget.ofRequests(pool, HEAP, 128 * MIB);
+        MemoryBudget.Pair offHeap = MemoryBudget.ofRequests(pool, OFF_HEAP, 1024 * MIB);
+        List<MemoryBudget> budgets =
+                List.of(
+                        heap.reads(),
+                        heap.writes(),
+                        offHeap.reads(),
+                        offHeap.writes(),
+                        new MemoryBudget("", pool.open(MemoryUse.COORDINATOR_QUERIES)),
+                        new MemoryBudget("", pool.open(MemoryUse.SHARD_QUERIES)));
+        MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
+        build.add(128 * MIB);
+        retained.add(build);
+
+        for (MemoryBudget budget : budgets) growUntilRefused(budget, 32);
+
+        for (MemoryBudget budget : budgets) {
+            assertOverloaded(() -> budget.share().grow(16 * MIB));
+            try (var small = budget.share()) {
+                small.grow(256 * KIB);
+                assertThat(small.bytes()).isEqualTo(256 * KIB);
+            }
+        }
+        assertThat(pool.usage(HEAP).usedBytes()).isLessThanOrEqualTo(plan.limit(HEAP));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readsCannotTakeTheGuaranteedPartOfWrites(MemoryRegion region) {
+        MemoryBudget.Pair requests = MemoryBudget.ofRequests(pool, region, 128 * MIB);
+        for (MemoryUse use : List.of(MemoryUse.COORDINATOR_QUERIES, MemoryUse.SHARD_QUERIES)) {
+            growUntilRefused(new MemoryBudget("", pool.open(use)), 4);
+        }
+        growUntilRefused(requests.reads(), 4);
+
+        requests.writes().share().grow(24 * MIB);
+
+        assertOverloaded(() -> requests.writes().share().grow(64 * MIB));
+    }
+
+    @Test
+    void aShareReturnsItsHeadroomWhenTheBudgetHasRoomAgain() {
+        MemoryAccount account = pool.open(MemoryUse.SHARD_QUERIES);
+        var budget = new MemoryBudget("", account);
+        MemoryBudget.Share large = budget.share();
+        MemoryBudget.Share small = budget.share();
+        large.grow(64 * MIB);
+        small.grow(2 * MIB);
+        small.shrink(MIB);
+        assertThat(account.usedHeadroomBytes()).isEqualTo(MIB);
+        assertThat(budget.usedBytes()).isEqualTo(65 * MIB);
+
+        large.close();
+        small.grow(20 * MIB);
+        assertThat(account.usedHeadroomBytes()).isZero();
+        assertThat(budget.usedBytes()).isEqualTo(21 * MIB);
+
+        small.close();
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void usageCountsRefusalsByShare() {
+        var budget = new MemoryBudget("", pool.open(MemoryUse.SHARD_QUERIES));
+        budget.share().grow(60 * MIB);
+        assertOverloaded(() -> budget.share().grow(10 * MIB));
+
+        assertThat(pool.usage(HEAP).shares())
+                .contains(new MemoryUsage.Share("shard_queries", 60 * MIB, 16 * MIB, 64 * MIB, 1));
+        assertThat(budget.rejections()).isEqualTo(1);
+    }
+
+    private static void fill(MemoryAccount account) {
+        boolean granted = true;
+        while (granted) granted = account.tryReserve(MIB);
+    }
+
+    /** Grows the shares in turns, and keeps what they hold when they are refused. */
+    private void growUntilRefused(MemoryBudget budget, int shareCount) {
+        retained.add(budget);
+        var growing = new ArrayList<MemoryBudget.Share>();
+        for (int i = 0; i < shareCount; i++) growing.add(budget.share());
+        while (!growing.isEmpty()) {
+            growing.removeIf(
+                    share -> {
+                        try {
+                            share.grow(64 * KIB);
+                            return false;
+                        } catch (LynseException refused) {
+                            return true;
+                        }
+                    });
+        }
+    }
+
+    private static void assertOverloaded(Runnable reservation) {
+        assertThatThrownBy(reservation::run)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        refused ->
+                                assertThat(refused.error())
+                                        .isInstanceOf(LynseError.Overloaded.class));
+    }
+}
