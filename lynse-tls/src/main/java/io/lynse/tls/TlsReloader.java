@@ -1,15 +1,13 @@
 package io.lynse.tls;
 
 import io.lynse.config.settings.TlsSettings;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Polls the TLS files, and installs them when their content changes. File events and modification
@@ -41,9 +39,7 @@ public final class TlsReloader implements AutoCloseable {
     private final Tls tls;
     private final TlsSettings settings;
     private final Runnable onReload;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("tls-reload").factory());
+    private final PeriodicTask task = new PeriodicTask("tls-reload", INTERVAL, this::poll);
     private @Nullable Reading previous;
     private boolean warned;
 
@@ -54,21 +50,7 @@ public final class TlsReloader implements AutoCloseable {
     }
 
     public void start() {
-        if (settings.certificate() == null && settings.authority() == null) return;
-        long millis = INTERVAL.toMillis();
-        var _ =
-                timer.scheduleWithFixedDelay(
-                        this::pollAndLog, millis, millis, TimeUnit.MILLISECONDS);
-    }
-
-    private void pollAndLog() {
-        try {
-            poll();
-        } catch (RuntimeException unexpected) {
-            log.atError()
-                    .setCause(unexpected)
-                    .log("unexpected error while reloading the TLS files");
-        }
+        if (settings.certificate() != null || settings.authority() != null) task.start();
     }
 
     synchronized Outcome poll() {
@@ -119,6 +101,6 @@ public final class TlsReloader implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        task.close();
     }
 }

@@ -6,10 +6,9 @@ import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.http.history.EventHistory;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 
@@ -18,16 +17,14 @@ import java.time.Duration;
  * coordinator runs a recorder, whether or not it is the leader.
  */
 public final class EventRecorder implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(EventRecorder.class);
     private static final Duration HEALTH_INTERVAL = Duration.ofMillis(500);
 
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final @Nullable HostMonitor hosts;
     private final EventHistory history;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("lynse-events").unstarted(this::run);
-    private volatile boolean closed;
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-events", Duration.ZERO, this::recordNextChange);
 
     // After the start, only the recorder's thread uses these fields.
     private ClusterImage image;
@@ -51,19 +48,13 @@ public final class EventRecorder implements AutoCloseable {
     }
 
     public void start() {
-        thread.start();
+        task.start();
     }
 
-    private void run() {
-        while (!closed) {
-            ClusterImage previous = image;
-            image = authority.awaitChange(previous, Deadline.after(HEALTH_INTERVAL));
-            try {
-                recordChangesSince(previous);
-            } catch (RuntimeException unexpected) {
-                log.atError().setCause(unexpected).log("unexpected error in the event recorder");
-            }
-        }
+    private void recordNextChange() {
+        ClusterImage previous = image;
+        image = authority.awaitChange(previous, Deadline.after(HEALTH_INTERVAL));
+        recordChangesSince(previous);
     }
 
     private void recordChangesSince(ClusterImage previous) {
@@ -80,7 +71,6 @@ public final class EventRecorder implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        task.close();
     }
 }

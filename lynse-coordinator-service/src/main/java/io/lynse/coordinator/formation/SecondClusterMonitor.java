@@ -13,6 +13,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.RaftRole;
+import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +42,8 @@ public final class SecondClusterMonitor implements AutoCloseable {
     private final ShardClients shards;
     private final ConflictMarker conflict;
     private final CompletableFuture<Boolean> leaving = new CompletableFuture<>();
-    private final Thread thread =
-            Thread.ofVirtual().name("second-cluster-monitor").unstarted(this::run);
+    private final PeriodicTask task =
+            new PeriodicTask("second-cluster-monitor", INTERVAL, this::poll);
 
     private volatile boolean emptyAtClose;
 
@@ -55,7 +56,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
     }
 
     public void start() {
-        thread.start();
+        task.startNow();
     }
 
     /** Blocks until the host must leave its cluster. Returns false if the monitor closes first. */
@@ -76,28 +77,17 @@ public final class SecondClusterMonitor implements AutoCloseable {
         return conflict.message();
     }
 
-    private void run() {
-        while (!leaving.isDone()) {
-            try {
-                conflict.refresh();
-                ClusterImage image = authority.image();
-                announceVoters(image);
-                check(image);
-            } catch (LynseException failed) {
-                log.atDebug()
-                        .addKeyValue("reason", failed.error().message())
-                        .log("cannot poll this node's own address");
-            } catch (RuntimeException unexpected) {
-                if (!leaving.isDone())
-                    log.atError()
-                            .setCause(unexpected)
-                            .log("unexpected error in second cluster monitor");
-            }
-            try {
-                Thread.sleep(INTERVAL);
-            } catch (InterruptedException stopped) {
-                return;
-            }
+    private void poll() {
+        if (leaving.isDone()) return;
+        try {
+            conflict.refresh();
+            ClusterImage image = authority.image();
+            announceVoters(image);
+            check(image);
+        } catch (LynseException failed) {
+            log.atDebug()
+                    .addKeyValue("reason", failed.error().message())
+                    .log("cannot poll this node's own address");
         }
     }
 
@@ -185,7 +175,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
     @Override
     public void close() {
         leaving.complete(false);
-        thread.interrupt();
+        task.close();
         // A write may have been acknowledged between the decision and the end of the HTTP server.
         emptyAtClose =
                 leaving.join() && verdict(authority.image()) == SecondClusterPolicy.Verdict.LEAVE;

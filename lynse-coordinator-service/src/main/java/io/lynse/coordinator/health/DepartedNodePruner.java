@@ -6,8 +6,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.task.PeriodicTask;
 
 import java.time.Duration;
 import java.util.Set;
@@ -21,12 +21,13 @@ import java.util.stream.Collectors;
 public final class DepartedNodePruner implements AutoCloseable {
 
     /** Pruning repeats without a change, because a late probe can recreate an entry. */
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
     private final ShardClients shards;
     private final ClusterHealth health;
-    private final Thread thread;
+    private final PeriodicTask task = new PeriodicTask("departed-nodes", INTERVAL, this::prune);
+    private ClusterImage pruned; // After the start, only the task's thread uses this field.
 
     /** Starts pruning. Does nothing in a cluster without a topology. */
     public DepartedNodePruner(
@@ -34,18 +35,16 @@ public final class DepartedNodePruner implements AutoCloseable {
         this.authority = authority;
         this.shards = shards;
         this.health = health;
-        this.thread = Thread.ofVirtual().name("departed-nodes").start(this::run);
+        pruned = authority.image();
+        if (pruned.topology() != null) task.start();
     }
 
-    private void run() {
-        ClusterImage before = authority.image();
-        while (before.topology() != null && !Thread.currentThread().isInterrupted()) {
-            ClusterImage now = authority.awaitNewer(before, Deadline.after(INTERVAL));
-            Predicate<String> departed = departed(before, now);
-            shards.removeIf(departed);
-            health.removeNodesIf(departed);
-            before = now;
-        }
+    private void prune() {
+        ClusterImage now = authority.image();
+        Predicate<String> departed = departed(pruned, now);
+        shards.removeIf(departed);
+        health.removeNodesIf(departed);
+        pruned = now;
     }
 
     /**
@@ -82,6 +81,6 @@ public final class DepartedNodePruner implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        task.close();
     }
 }

@@ -13,6 +13,7 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,15 +47,16 @@ public final class OwnerSupervisor implements AutoCloseable {
     /** Allows time for a new owner to receive the full image before it can vote. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
     private final Supplier<ClusterImage> image;
     private final List<NodeAddress> configured;
     private final List<NodeAddress> others;
     private final Function<NodeAddress, OwnerClient> clients;
     private final Supplier<Optional<LeaseEpoch>> heldLease;
-    private final Duration interval;
+    private final PeriodicTask task;
     private final ReentrantLock changeLock = new ReentrantLock();
-    private @Nullable Thread pollThread;
-    private volatile boolean closed;
+
     private volatile @Nullable CommittedOwners lastCommitted;
     private volatile OwnersStatus status = OwnersStatus.UNKNOWN;
     // The last logged status; guarded by changeLock.
@@ -84,11 +86,11 @@ public final class OwnerSupervisor implements AutoCloseable {
         this.others = List.copyOf(others);
         this.clients = clients;
         this.heldLease = heldLease;
-        this.interval = interval;
+        task = new PeriodicTask("metadata-owners", interval, this::repairUnlessChanging);
     }
 
-    public synchronized void start() {
-        pollThread = Thread.ofVirtual().name("metadata-owners").start(this::run);
+    public void start() {
+        task.start();
     }
 
     public OwnersStatus status() {
@@ -149,22 +151,14 @@ public final class OwnerSupervisor implements AutoCloseable {
                         "another change of the metadata owners is in progress", CALL_TIMEOUT));
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                Thread.sleep(interval);
-                if (changeLock.tryLock()) pollAndRepair();
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-                return;
-            } catch (LynseException failed) {
-                log.atWarn()
-                        .addKeyValue("reason", failed.error().message())
-                        .log("failed to repair the metadata owners; will retry");
-            } catch (RuntimeException failed) {
-                // This thread must survive, or a lost disk would go unreported and unrepaired.
-                log.atError().setCause(failed).log("unexpected error in metadata owner supervisor");
-            }
+    private void repairUnlessChanging() {
+        try {
+            if (changeLock.tryLock()) pollAndRepair();
+        } catch (LynseException failed) {
+            if (task.isClosed()) return;
+            log.atWarn()
+                    .addKeyValue("reason", failed.error().message())
+                    .log("failed to repair the metadata owners; will retry");
         }
     }
 
@@ -387,10 +381,7 @@ public final class OwnerSupervisor implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() throws InterruptedException {
-        closed = true;
-        if (pollThread == null) return;
-        pollThread.interrupt();
-        pollThread.join();
+    public void close() {
+        task.closeAndWait(CLOSE_TIMEOUT);
     }
 }

@@ -15,6 +15,7 @@ import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,13 +51,13 @@ public final class ImageUploader implements AutoCloseable {
     private final MetadataAuthority authority;
     private final Leadership leadership;
     private final Supplier<PrimaryClaims> claims;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("lynse-image-upload").unstarted(this::run);
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-image-upload", this::pause, this::poll);
     private final ReentrantLock uploadLock = new ReentrantLock();
     private volatile @Nullable KnownImage known;
     private volatile long upToDateNanos = System.nanoTime();
     private volatile String lastError = "";
-    private volatile boolean closed;
+
     private long storedNanos = System.nanoTime(); // Guarded by uploadLock.
 
     public ImageUploader(
@@ -73,7 +74,7 @@ public final class ImageUploader implements AutoCloseable {
     }
 
     public void start() {
-        if (store != null) thread.start();
+        if (store != null) task.start();
     }
 
     /**
@@ -119,24 +120,21 @@ public final class ImageUploader implements AutoCloseable {
                         .orError(store.readOnlyReason().orElse("")));
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                Thread.sleep(lastError.isEmpty() ? POLL_INTERVAL : RETRY_INTERVAL);
-            } catch (InterruptedException interrupted) {
-                return;
-            }
-            uploadLock.lock();
-            try {
-                LeaseEpoch lease = leadership.heldLease().orElse(null);
-                if (lease == null) lastError = "";
-                if (lease != null && store != null && claims.get().reported())
-                    update(store, lease, false);
-            } catch (RuntimeException failure) {
-                onFailure(failure);
-            } finally {
-                uploadLock.unlock();
-            }
+    private Duration pause() {
+        return lastError.isEmpty() ? POLL_INTERVAL : RETRY_INTERVAL;
+    }
+
+    private void poll() {
+        uploadLock.lock();
+        try {
+            LeaseEpoch lease = leadership.heldLease().orElse(null);
+            if (lease == null) lastError = "";
+            if (lease != null && store != null && claims.get().reported())
+                update(store, lease, false);
+        } catch (RuntimeException failure) {
+            onFailure(failure); // The health reports it as upload_failing.
+        } finally {
+            uploadLock.unlock();
         }
     }
 
@@ -227,7 +225,7 @@ public final class ImageUploader implements AutoCloseable {
         boolean expected =
                 failure instanceof LynseException || failure instanceof ObjectStoreException;
         String reason = expected ? String.valueOf(failure.getMessage()) : failure.toString();
-        if (lastError.isEmpty() && !closed) {
+        if (lastError.isEmpty() && !task.isClosed()) {
             log.atWarn()
                     .addKeyValue("reason", reason)
                     .setCause(expected ? null : failure)
@@ -250,7 +248,6 @@ public final class ImageUploader implements AutoCloseable {
     /** Does not wait for the store. */
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        task.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.http.auth;
 
+import io.lynse.task.PeriodicTask;
 import io.lynse.text.TextFile;
 
 import org.jspecify.annotations.Nullable;
@@ -7,9 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * The keys of {@code --api-keys-file}, reloaded when the file changes.
@@ -22,12 +21,10 @@ public final class KeysFile implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(KeysFile.class);
 
-    private static final long POLL_MILLIS = 1000;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Path path;
-    private final ScheduledExecutorService poller =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("lynse-keys").factory());
+    private final PeriodicTask poller = new PeriodicTask("lynse-keys", POLL_INTERVAL, this::poll);
 
     private volatile NamedKeys keys;
     private Content polled;
@@ -59,9 +56,7 @@ public final class KeysFile implements AutoCloseable {
 
     /** Starts polling. */
     public void start() {
-        var _ =
-                poller.scheduleWithFixedDelay(
-                        this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        poller.start();
     }
 
     synchronized void poll() {
@@ -110,6 +105,6 @@ public final class KeysFile implements AutoCloseable {
 
     @Override
     public void close() {
-        poller.shutdown();
+        poller.close();
     }
 }

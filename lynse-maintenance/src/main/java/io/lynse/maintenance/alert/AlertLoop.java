@@ -5,6 +5,7 @@ import io.lynse.config.settings.AlertSettings;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.QueryException;
+import io.lynse.task.PeriodicTask;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.jspecify.annotations.Nullable;
@@ -13,14 +14,11 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -62,14 +60,12 @@ public final class AlertLoop implements AutoCloseable {
     private final RuleRunner.Services services;
     private final Semaphore querySlots = new Semaphore(QUERIES_MAX, true);
     private final Map<String, RuleRunner> runners = new ConcurrentHashMap<>();
-    private final Set<String> stepping = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(
-                    Thread.ofVirtual().name("lynse-alerts-", 0).factory());
+
+    private final PeriodicTask task = new PeriodicTask("lynse-alerts", TICK, this::tick);
     private volatile Map<String, SavedRule> rules = Map.of();
     private volatile AlertHealth health = AlertHealth.HEALTHY;
     private volatile boolean storeFails;
-    private volatile boolean closed;
+    private long ticks; // Only the task's thread uses this field.
 
     public AlertLoop(
             AlertStore store,
@@ -87,7 +83,7 @@ public final class AlertLoop implements AutoCloseable {
                         store,
                         this::query,
                         destinations,
-                        () -> !closed && roles.role() == Role.LEADER,
+                        () -> !task.isClosed() && roles.role() == Role.LEADER,
                         meters,
                         System::currentTimeMillis,
                         System::nanoTime);
@@ -104,21 +100,11 @@ public final class AlertLoop implements AutoCloseable {
     }
 
     public void start() {
-        threads.execute(this::run);
+        task.start();
     }
 
-    private void run() {
-        try {
-            for (long tick = 0; !closed; tick++) {
-                Thread.sleep(TICK);
-                tick(tick % TICKS_PER_REFRESH == 0);
-            }
-        } catch (InterruptedException | RejectedExecutionException stopped) {
-            log.debug("alert rules stopped");
-        }
-    }
-
-    private void tick(boolean refreshes) {
+    private void tick() {
+        boolean refreshes = ticks++ % TICKS_PER_REFRESH == 0;
         Role role = roles.role();
         if (role != Role.LEADER) runners.clear();
         if (role == Role.NONE) {
@@ -133,10 +119,13 @@ public final class AlertLoop implements AutoCloseable {
                     (name, saved) -> {
                         if (saved.rule().enabled()) addRunner(name);
                     });
-            runners.forEach(this::startStep);
+
         } else if (refreshes) {
             synchronize(role, true);
         }
+        var steps = new HashMap<String, Runnable>();
+        runners.forEach((name, runner) -> steps.put(name, () -> step(name, runner)));
+        task.startSubtasks(steps);
     }
 
     /** After a failure, the known rules keep running, so that they report the outage. */
@@ -154,7 +143,8 @@ public final class AlertLoop implements AutoCloseable {
             }
             storeFails = false;
         } catch (RuntimeException failed) {
-            if (closed || storeFails || (rules.isEmpty() && destinations.isEmpty())) return;
+            if (task.isClosed() || storeFails || (rules.isEmpty() && destinations.isEmpty()))
+                return;
             storeFails = true;
             log.atWarn()
                     .addKeyValue("reason", failed.getMessage())
@@ -166,23 +156,12 @@ public final class AlertLoop implements AutoCloseable {
         runners.computeIfAbsent(name, _ -> new RuleRunner(name, services));
     }
 
-    private void startStep(String name, RuleRunner runner) {
-        if (!stepping.add(name)) return;
-        threads.execute(
-                () -> {
-                    try {
-                        if (!runner.step(rules.get(name))) runners.remove(name, runner);
-                    } catch (InterruptedException stopped) {
-                        Thread.currentThread().interrupt();
-                    } catch (RuntimeException unexpected) {
-                        log.atError()
-                                .addKeyValue("rule", name)
-                                .setCause(unexpected)
-                                .log("unexpected error in an alert rule");
-                    } finally {
-                        stepping.remove(name);
-                    }
-                });
+    private void step(String name, RuleRunner runner) {
+        try {
+            if (!runner.step(rules.get(name))) runners.remove(name, runner);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Rules have their own slots, so that dashboards and rules cannot lock each other out. */
@@ -240,8 +219,7 @@ public final class AlertLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        threads.shutdownNow();
+        task.close();
         destinations.forEach(HttpDestination::close);
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.maintenance.backup;
 
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,9 +16,8 @@ public final class SweepLoop implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SweepLoop.class);
 
     private final BackupService backups;
-    private final Duration interval;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("lynse-sweep").unstarted(this::run);
+
+    private final PeriodicTask task;
 
     public SweepLoop(BackupService backups, Duration interval) {
         if (!interval.isPositive()) {
@@ -25,23 +25,16 @@ public final class SweepLoop implements AutoCloseable {
                     "lynse.sweep-interval must be positive: " + interval);
         }
         this.backups = backups;
-        this.interval = interval;
+        task = new PeriodicTask("lynse-sweep", interval, this::sweep);
     }
 
     void start() {
-        if (backups.hasStore()) thread.start();
+        if (backups.hasStore()) task.start();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(interval);
-                // Each batch releases the lock, so a backlog does not block backups.
-                while (sweepBatch() && !Thread.currentThread().isInterrupted()) {}
-            }
-        } catch (InterruptedException closed) {
-            log.debug("sweep loop stopped");
-        }
+    private void sweep() {
+        // Each batch releases the lock, so a backlog does not block backups.
+        while (sweepBatch() && !task.isClosed()) {}
     }
 
     /** Returns whether garbage remains. */
@@ -61,16 +54,12 @@ public final class SweepLoop implements AutoCloseable {
             log.atWarn()
                     .addKeyValue("reason", failed.getMessage())
                     .log("sweep of the object store failed");
-        } catch (RuntimeException unexpected) {
-            log.atError()
-                    .setCause(unexpected)
-                    .log("unexpected error in a sweep of the object store");
         }
         return false;
     }
 
     @Override
     public void close() {
-        thread.interrupt();
+        task.close();
     }
 }

@@ -6,20 +6,19 @@ import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.source.StreamSummary;
+import io.lynse.task.PeriodicTask;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -54,11 +53,14 @@ public final class RetentionLoop implements AutoCloseable {
     private final Supplier<Duration> retention;
     private final LongSupplier cutoff;
     private final LongSupplier monotonicMillis;
-    private final Set<String> running = ConcurrentHashMap.newKeySet();
+
     private final Map<String, Long> lastUncheckedMillis = new ConcurrentHashMap<>();
-    private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(
-                    Thread.ofVirtual().name("lynse-retention-", 0).factory());
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-retention", INTERVAL_MIN, this::startRoundIfDue);
+
+    // After the start, only the task's thread uses these fields.
+    private @Nullable Duration applied;
+    private Deadline due = Deadline.after(Duration.ZERO);
 
     public RetentionLoop(Target target, LogSettingsService settings) {
         this(
@@ -83,47 +85,37 @@ public final class RetentionLoop implements AutoCloseable {
     }
 
     public void start() {
-        threads.execute(this::run);
+        scheduleRound(retention.get());
+        task.start();
     }
 
-    private void run() {
+    /** Runs more often than a round is due, so that a new retention applies promptly. */
+    private void startRoundIfDue() {
+        Duration current = retention.get();
+        if (!due.passed() && current.equals(applied)) return;
 
+        var checks = new HashMap<String, Runnable>();
+        target.shardsToExpire()
+                .forEach(shard -> checks.put(shard.name(), () -> checkIfAvailable(shard)));
+        task.startSubtasks(checks);
+        scheduleRound(current);
+    }
+
+    private void scheduleRound(Duration current) {
+        applied = current;
+        due = Deadline.after(Collections.min(List.of(current.dividedBy(20), INTERVAL_MAX)));
+    }
+
+    private void checkIfAvailable(QueryShard shard) {
         try {
-            while (true) {
-                awaitNextRound();
-                target.shardsToExpire().forEach(this::startCheck);
-            }
-        } catch (InterruptedException | RejectedExecutionException closed) {
-            log.debug("retention stopped");
+            check(shard);
+        } catch (LynseException | QueryException unavailable) {
+            // The health monitor reports unavailable groups, and the next round retries.
+            log.atDebug()
+                    .addKeyValue("group", shard.name())
+                    .addKeyValue("reason", unavailable.getMessage())
+                    .log("retention check failed");
         }
-    }
-
-    /** Sleeps in short steps, so that a new retention applies promptly. */
-    private void awaitNextRound() throws InterruptedException {
-        Duration before = retention.get();
-        Deadline due = Deadline.after(Collections.min(List.of(before.dividedBy(20), INTERVAL_MAX)));
-        do {
-            Thread.sleep(INTERVAL_MIN);
-        } while (!due.passed() && retention.get().equals(before));
-    }
-
-    private void startCheck(QueryShard shard) {
-        if (!running.add(shard.name())) return;
-        threads.execute(
-                () -> {
-                    try {
-                        check(shard);
-                    } catch (LynseException | QueryException unavailable) {
-                        // The health monitor reports unavailable groups, and the next round
-                        // retries.
-                        log.atDebug()
-                                .addKeyValue("group", shard.name())
-                                .addKeyValue("reason", unavailable.getMessage())
-                                .log("retention check failed");
-                    } finally {
-                        running.remove(shard.name());
-                    }
-                });
     }
 
     void check(QueryShard shard) {
@@ -162,6 +154,6 @@ public final class RetentionLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        task.close();
     }
 }

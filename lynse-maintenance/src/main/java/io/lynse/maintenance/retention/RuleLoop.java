@@ -8,18 +8,19 @@ import io.lynse.model.RetentionRule;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.source.BlockSummary;
+import io.lynse.task.PeriodicTask;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Executes the {@link RetentionPlan} periodically. It replaces {@link RetentionLoop} while there
@@ -46,9 +47,12 @@ public final class RuleLoop implements AutoCloseable {
     private final Target target;
     private final LogSettingsService settings;
     private final Map<String, Deadline> nextUnchecked = new ConcurrentHashMap<>();
-    private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(
-                    Thread.ofVirtual().name("lynse-retention-rules-", 0).factory());
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-retention-rules", INTERVAL_MIN, this::runRoundIfDue);
+
+    // Only the task's thread uses these fields.
+    private @Nullable LogSettings applied;
+    private Deadline due = Deadline.after(Duration.ZERO);
 
     public RuleLoop(Target target, LogSettingsService settings) {
         this.target = target;
@@ -56,34 +60,20 @@ public final class RuleLoop implements AutoCloseable {
     }
 
     public void start() {
-        threads.execute(this::run);
+        task.start();
     }
 
-    private void run() {
-        LogSettings applied = null;
-        Deadline due = Deadline.after(Duration.ZERO);
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL_MIN);
-                try {
-                    // A coordinator that has the lease also has the latest rules, so this comes
-                    // first.
-                    List<QueryShard> shards = target.shardsToExpire();
-                    RetentionPlan plan = settings.rulePlan().orElse(null);
-                    if (plan == null || shards.isEmpty()) continue;
-                    if (!due.passed() && plan.settings().equals(applied)) continue;
-                    applied = plan.settings();
-                    due = Deadline.after(interval(applied));
-                    runRound(plan, shards);
-                } catch (RuntimeException unexpected) {
-                    if (threads.isShutdown()) return;
-                    log.atError()
-                            .setCause(unexpected)
-                            .log("unexpected error in the retention rule loop");
-                }
-            }
-        } catch (InterruptedException closed) {
-            log.debug("retention rules stopped");
+    private void runRoundIfDue() {
+        // A coordinator that has the lease also has the latest rules, so this comes first.
+        List<QueryShard> shards = target.shardsToExpire();
+        RetentionPlan plan = settings.rulePlan().orElse(null);
+        if (plan == null || shards.isEmpty()) {
+            task.startSubtasks(Map.of());
+        } else if (due.passed() || !plan.settings().equals(applied)) {
+            Deadline next = Deadline.after(interval(plan.settings()));
+            runRound(plan, shards);
+            applied = plan.settings();
+            due = next;
         }
     }
 
@@ -103,16 +93,19 @@ public final class RuleLoop implements AutoCloseable {
                         DistributedQueries::blocks,
                         Deadline.after(GroupReads.GROUP_TIMEOUT));
         Map<String, RetentionPlan.GroupChange> changes = plan.decide(reads.byGroup());
+        var entries = new HashMap<String, Runnable>();
         for (QueryShard shard : shards) {
             RetentionPlan.GroupChange change = changes.get(shard.name());
             if (change != null) {
-                threads.execute(() -> apply(shard, change));
+                entries.put(shard.name(), () -> apply(shard, change));
             } else if (reads.unavailableGroups().contains(shard.name())
                     && isUncheckedEntryDue(shard)) {
-                threads.execute(
+                entries.put(
+                        shard.name(),
                         () -> apply(shard, new RetentionPlan.GroupChange(plan.byAge(), List.of())));
             }
         }
+        task.startSubtasks(entries);
     }
 
     private boolean isUncheckedEntryDue(QueryShard shard) {
@@ -146,6 +139,6 @@ public final class RuleLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        task.close();
     }
 }

@@ -7,6 +7,7 @@ import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.store.ForwardingObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,8 +21,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Rejects the writes and deletions of a process whose data directory is a copy, or has been
@@ -38,7 +37,10 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
     private static final Duration RENEWAL_INTERVAL_MAX = Duration.ofMinutes(1);
 
     private final DirectoryClaim claim;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final PeriodicTask renewals =
+            new PeriodicTask("lynse-store-claim", this::renewalInterval, this::inspectOrRenew);
+    private volatile Duration renewalInterval = RENEWAL_INTERVAL_MAX;
+    private boolean inspected; // Only the task's thread uses this field.
     private volatile Deadline verifiedUntil = Deadline.after(Duration.ZERO);
 
     /**
@@ -75,18 +77,20 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
                         interval.toMillis(),
                         VERIFIED_FOR.toMillis(),
                         RENEWAL_INTERVAL_MAX.toMillis());
-        Thread.ofPlatform().daemon().name("lynse-store-claim").start(() -> run(millis));
+        renewalInterval = Duration.ofMillis(millis);
+        renewals.startNow();
         return this;
     }
 
-    private void run(long intervalMillis) {
-        try {
-            // A coordinator needs the result before this node's first upload.
-            inspect();
-            while (!closed.await(intervalMillis, TimeUnit.MILLISECONDS)) renew();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
+    private Duration renewalInterval() {
+        return renewalInterval;
+    }
+
+    private void inspectOrRenew() {
+        // A coordinator needs the result of the inspection before this node's first upload.
+        Runnable check = inspected ? this::renew : this::inspect;
+        inspected = true;
+        check.run();
     }
 
     void inspect() {
@@ -102,11 +106,6 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
             check.run();
         } catch (ObjectStoreException failed) {
             log.atDebug().addKeyValue("reason", failed.getMessage()).log("claim not renewed");
-        } catch (RuntimeException unexpected) {
-            if (closed.getCount() > 0)
-                log.atError()
-                        .setCause(unexpected)
-                        .log("unexpected error in the renewal of a claim");
         }
     }
 
@@ -148,7 +147,7 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
 
     @Override
     public void close() {
-        closed.countDown();
+        renewals.close();
         store.close();
     }
 }

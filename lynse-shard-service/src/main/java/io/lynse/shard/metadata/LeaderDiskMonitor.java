@@ -1,5 +1,6 @@
 package io.lynse.shard.metadata;
 
+import io.lynse.task.PeriodicTask;
 import io.lynse.wire.v1.Owner;
 
 import org.apache.ratis.protocol.RaftGroupId;
@@ -24,31 +25,22 @@ final class LeaderDiskMonitor implements AutoCloseable {
 
     private final RaftServer raft;
     private final OwnerReconfiguration reconfiguration;
-    private final Thread thread;
-    private volatile boolean closed;
+    private final PeriodicTask task =
+            new PeriodicTask("metadata-disk", POLL_INTERVAL, this::pollAll);
     // Accessed only by the monitor thread.
     private DiskStallDetector stallDetector = DiskStallDetector.INITIAL;
 
     LeaderDiskMonitor(RaftServer raft, OwnerReconfiguration reconfiguration) {
         this.raft = raft;
         this.reconfiguration = reconfiguration;
-        this.thread = Thread.ofVirtual().name("metadata-disk").start(this::run);
+        task.start();
     }
 
-    private void run() {
+    private void pollAll() {
         try {
-            while (!closed) {
-                Thread.sleep(POLL_INTERVAL);
-                try {
-                    for (RaftGroupId group : raft.getGroupIds()) poll(group);
-                } catch (IOException
-                        | RuntimeException
-                                transientFailure) { // the Raft group is starting or stopping
-                    stallDetector = DiskStallDetector.INITIAL;
-                }
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+            for (RaftGroupId group : raft.getGroupIds()) poll(group);
+        } catch (IOException | RuntimeException startingOrStopping) {
+            stallDetector = DiskStallDetector.INITIAL;
         }
     }
 
@@ -77,7 +69,6 @@ final class LeaderDiskMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        task.close();
     }
 }

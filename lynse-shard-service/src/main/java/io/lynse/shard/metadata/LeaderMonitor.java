@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.lynse.net.TcpProbe;
 import io.lynse.shard.metadata.raft.OwnerChannels;
+import io.lynse.task.PeriodicTask;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.MissesLeaderReply;
 import io.lynse.wire.v1.MissesLeaderRequest;
@@ -63,30 +64,19 @@ final class LeaderMonitor implements AutoCloseable {
     private final String self;
     private final LocalRaft raft;
     private final OwnerChannels channels;
-    private final Thread thread;
-    private volatile boolean closed;
+    private final PeriodicTask task =
+            new PeriodicTask("metadata-leader", POLL_INTERVAL, this::poll);
     private long lastElectionTerm = -1;
 
     LeaderMonitor(String self, LocalRaft raft, OwnerChannels channels) {
         this.self = self;
         this.raft = raft;
         this.channels = channels;
-        this.thread = Thread.ofVirtual().name("metadata-leader").start(this::run);
+        task.start();
     }
 
-    private void run() {
-        try {
-            while (!closed) {
-                Thread.sleep(POLL_INTERVAL);
-                try {
-                    raft.followerState().ifPresent(this::checkLeader);
-                } catch (RuntimeException failure) {
-                    log.atWarn().setCause(failure).log("failed to check the metadata leader");
-                }
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+    private void poll() {
+        raft.followerState().ifPresent(this::checkLeader);
     }
 
     private void checkLeader(FollowerState state) {
@@ -226,7 +216,6 @@ final class LeaderMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        task.close();
     }
 }

@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ public final class SnapshotLeases implements AutoCloseable {
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
     // One snapshot is created at a time.
     private final ReentrantLock creationLock = new ReentrantLock();
-    private volatile boolean closed;
+    private final PeriodicTask expiry;
 
     /** A snapshot that is leased to one receiver. */
     public static final class Lease {
@@ -70,7 +71,12 @@ public final class SnapshotLeases implements AutoCloseable {
         this.createSnapshot = createSnapshot;
         this.settings = settings;
         this.clock = clock;
-        Thread.ofVirtual().name("snapshot-lease-expiry").start(this::runExpiry);
+        expiry =
+                new PeriodicTask(
+                        "snapshot-lease-expiry",
+                        settings.leaseTimeout().dividedBy(EXPIRY_CHECKS_PER_TIMEOUT),
+                        this::expireLeases);
+        expiry.start();
     }
 
     /**
@@ -83,7 +89,7 @@ public final class SnapshotLeases implements AutoCloseable {
     public Lease acquire(NodeId receiver, boolean forceNew) {
         creationLock.lock();
         try {
-            if (closed) {
+            if (expiry.isClosed()) {
                 throw new LynseException(
                         new LynseError.Unavailable("the node is stopping", RETRY_AFTER));
             }
@@ -159,23 +165,12 @@ public final class SnapshotLeases implements AutoCloseable {
                 .log("snapshot lease released");
     }
 
-    private void runExpiry() {
-        try {
-            while (!closed) {
-                Thread.sleep(settings.leaseTimeout().dividedBy(EXPIRY_CHECKS_PER_TIMEOUT));
-                expireLeases();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     /** Releases all leases and rejects new ones. */
     @Override
     public void close() {
         creationLock.lock();
         try {
-            closed = true;
+            expiry.close();
             leases.values().forEach(this::remove);
         } finally {
             creationLock.unlock();
