@@ -115,7 +115,7 @@ final class VectorDataset implements Dataset {
     @Override
     public void start(Dataset.Host host) {
         flushes.pauseWhile(host.diskExhausted());
-        indexing.onGraphBuilt(host.requestCheckpoint());
+        indexing.onCheckpointRequest(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications);
         fieldIndexer.start();

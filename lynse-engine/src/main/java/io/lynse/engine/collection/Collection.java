@@ -492,6 +492,11 @@ public final class Collection implements AutoCloseable {
         commits.finish();
     }
 
+    /** Returns whether segments were merged or dropped since the last commit. */
+    boolean hasReplacedSegments() {
+        return commits.hasReplacedSegments();
+    }
+
     /**
      * Protects the files of the last commit from deletion by later commits and merges. Returns null
      * if there is no commit or the collection has failed.

@@ -27,6 +27,7 @@ import io.lynse.storage.disk.DiskFull;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.store.AlreadyClosedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +35,10 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The mutable state of a collection: its rows, the published view and any failure. One lock guards
@@ -455,12 +458,24 @@ final class CollectionState implements FlushCycle.Owner {
         view = new ReadView(now, counts(), lsn, dimension);
         published = now;
         if (now == before) return;
-        if (now.segments() != before.segments()
-                && index.onReaderPublished(now.segments().reader())) {
-            commits.rebuilt();
-            indexScheduler.graphBuilt();
-        }
+        if (now.segments() != before.segments())
+            onSegmentsPublished(before.segments().reader(), now.segments().reader());
         release(before);
+    }
+
+    private void onSegmentsPublished(DirectoryReader before, DirectoryReader now) {
+        boolean graphBuilt = index.onReaderPublished(now);
+        if (!graphBuilt && segmentNames(now).containsAll(segmentNames(before))) return;
+        commits.onSegmentsReplaced(Math.max(0, before.maxDoc() - now.maxDoc()));
+        // A graph that is not committed would have to be built again after a crash.
+        if (graphBuilt || commits.wouldFreeMostSpace(now.maxDoc(), (long) dimension * Float.BYTES))
+            indexScheduler.requestCheckpoint();
+    }
+
+    private static Set<String> segmentNames(DirectoryReader reader) {
+        return reader.leaves().stream()
+                .map(leaf -> ((SegmentReader) leaf.reader()).getSegmentName())
+                .collect(Collectors.toSet());
     }
 
     private void release(Layers layers) {

@@ -43,6 +43,10 @@ final class CommitCycle {
         state.run(commits::finish);
     }
 
+    boolean hasReplacedSegments() {
+        return state.failure() == null && state.withLock(commits::hasReplacedSegments);
+    }
+
     /** See {@link Collection#pinCommit}. */
     @Nullable CommitPin pin() {
         var pinned = new AtomicReference<@Nullable CommitPin>();

@@ -16,12 +16,15 @@ import java.util.List;
  */
 final class CommitState {
 
+    private static final long FREED_BYTES_MIN = 16 << 20;
+
     private final CollectionFiles files;
     private boolean hasCommit;
     private Lsn committed;
     private Lsn covered;
     private @Nullable Lsn prepared;
-    private boolean rebuilt;
+    private boolean segmentsReplaced;
+    private long removedDocuments; // Since the last commit.
 
     /**
      * @param applied the collection's applied LSN when it was opened
@@ -38,22 +41,42 @@ final class CommitState {
      * unfinished.
      */
     boolean needsCommit(Lsn applied) {
-        return prepared == null && (!hasCommit || rebuilt || applied.compareTo(committed) > 0);
+        return prepared == null
+                && (!hasCommit || segmentsReplaced || applied.compareTo(committed) > 0);
     }
 
     /**
-     * Records that a graph was built. The new files are worth committing even though the rows are
-     * unchanged.
+     * Records that a merge has replaced segments, or that empty ones were dropped. That needs a
+     * commit although the rows are unchanged, because Lucene keeps the files of its last commit.
+     *
+     * @param removed the number of deleted documents that the new segments no longer contain
      */
-    void rebuilt() {
-        rebuilt = true;
+    void onSegmentsReplaced(long removed) {
+        segmentsReplaced = true;
+        removedDocuments += removed;
+    }
+
+    boolean hasReplacedSegments() {
+        return segmentsReplaced;
+    }
+
+    /**
+     * Returns whether a commit would at least halve the files, and free a notable amount. Smaller
+     * gains wait for the periodic checkpoint, because a checkpoint flushes every collection and
+     * stream.
+     *
+     * @param documents the number of documents in the current segments
+     */
+    boolean wouldFreeMostSpace(long documents, long documentBytes) {
+        return removedDocuments >= documents && removedDocuments * documentBytes >= FREED_BYTES_MIN;
     }
 
     /** Prepares a commit. All entries up to {@code upTo} must have been flushed to the writer. */
     void prepare(Lsn upTo, RowCounts counts) throws IOException {
         files.prepareCommit(new CommitData(upTo, counts));
         prepared = upTo;
-        rebuilt = false;
+        segmentsReplaced = false;
+        removedDocuments = 0;
     }
 
     void finish() throws IOException {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 
 /**
  * Removes tombstoned rows. Later views do not contain them, and Lucene reclaims their space when it
- * merges the segments.
+ * merges the segments and the next checkpoint commits the result.
  */
 final class Compaction {
 

@@ -240,6 +240,11 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     @Override
+    public boolean hasReplacedFiles() {
+        return all().stream().anyMatch(Collection::hasReplacedSegments);
+    }
+
+    @Override
     public boolean hasDroppedDirectories() {
         return !dropped.isEmpty();
     }

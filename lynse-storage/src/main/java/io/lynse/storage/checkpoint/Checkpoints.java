@@ -397,8 +397,9 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     unpinRequested = false;
                     wal.retention().expirePins();
                 }
-                // Only a new commit releases the old files that an erasure waits for.
-                if (now == Action.TRIM && eraser.isUnfinished()) now = Action.ALL;
+                // Only a new commit releases the files that an erasure or a merge has replaced.
+                if (now == Action.TRIM && (eraser.isUnfinished() || files.hasReplacedFiles()))
+                    now = Action.ALL;
                 // Expiring pins and trimming need no disk space. Other work can wait for the next
                 // interval, because the log has all data.
                 switch (diskFull.getAsBoolean() ? Action.TRIM : now) {

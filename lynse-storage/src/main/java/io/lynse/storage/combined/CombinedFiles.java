@@ -65,6 +65,11 @@ record CombinedFiles(DatasetFiles first, DatasetFiles second) implements Dataset
     }
 
     @Override
+    public boolean hasReplacedFiles() {
+        return first.hasReplacedFiles() || second.hasReplacedFiles();
+    }
+
+    @Override
     public boolean hasDroppedDirectories() {
         return first.hasDroppedDirectories() || second.hasDroppedDirectories();
     }

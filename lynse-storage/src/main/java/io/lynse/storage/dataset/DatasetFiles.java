@@ -56,6 +56,14 @@ public interface DatasetFiles {
     /** Closes a collection that cannot be recovered and keeps its files. */
     void markUnavailable(CollectionId id, Lsn flushed, CollectionUnavailableException cause);
 
+    /**
+     * Returns whether a merge has replaced files that only a new commit releases. A dataset that
+     * requests a checkpoint after each merge need not report them.
+     */
+    default boolean hasReplacedFiles() {
+        return false;
+    }
+
     /** Returns whether the directory of a dropped collection still exists. */
     boolean hasDroppedDirectories();
 

@@ -11,7 +11,7 @@ public final class IndexScheduler implements AutoCloseable {
 
     private final GraphBuilds builds;
     private final TaskGroup tasks;
-    private volatile Runnable graphBuilt = () -> {};
+    private volatile Runnable checkpointRequest = () -> {};
 
     /** Uses a private thread. */
     public IndexScheduler(GraphBuilds builds) {
@@ -30,17 +30,16 @@ public final class IndexScheduler implements AutoCloseable {
         return builds;
     }
 
-    /**
-     * @param checkpoint requests a checkpoint without blocking. An uncommitted graph would have to
-     *     be rebuilt after a crash.
-     */
-    public void onGraphBuilt(Runnable checkpoint) {
-        graphBuilt = checkpoint;
+    /** Sets the action of {@link #requestCheckpoint}, which must not block. */
+    public void onCheckpointRequest(Runnable request) {
+        checkpointRequest = request;
     }
 
-    /** Called when a new graph has been published. */
-    public void graphBuilt() {
-        graphBuilt.run();
+    /**
+     * Requests a checkpoint for the result of a merge that should not wait for the periodic one.
+     */
+    public void requestCheckpoint() {
+        checkpointRequest.run();
     }
 
     /** Runs the task asynchronously. Drops it if the node is shutting down. */
