@@ -268,6 +268,8 @@ final class CollectionReader {
                                     deadline);
                     return views.runOnPool(
                             view,
+                            memory,
+                            deadline,
                             () ->
                                     new RowReader(scope)
                                             .read(selection, withVectors, withFields, memory));

@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
@@ -8,7 +9,6 @@ import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ApproximateIndexes;
-import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.memory.MemoryUse;
@@ -83,7 +83,9 @@ public final class EngineResources implements AutoCloseable {
                         settings.memtableBytesMax(),
                         FLUSH_THREADS,
                         observer);
-        searchPool = new ComputePool(settings.searchThreads(), settings.searchQueueMax());
+        searchPool =
+                new ComputePool(
+                        "lynse-compute-", settings.searchThreads(), settings.searchQueueMax());
         quantizedVectors =
                 new QuantizedVectorCache(
                         settings.kernels()

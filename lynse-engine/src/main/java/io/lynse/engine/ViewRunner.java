@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
@@ -8,7 +9,6 @@ import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.search.ComputePool;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.concurrent.Callable;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Runs reads on one retained view of a collection, and evaluates their filters. Thread-safe. */
@@ -35,6 +34,8 @@ final class ViewRunner {
      * tree.
      */
     private static final long CONDITION_BYTES_PER_CHAR = 256;
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     private final Supplier<CatalogImage> catalog;
     private final OpenCollections collections;
@@ -59,7 +60,7 @@ final class ViewRunner {
         long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE;
         memory.countHeap(parseBytes + bitsetBytes);
         try {
-            return runOnPool(view, () -> filters.select(view, where, deadline));
+            return runOnPool(view, memory, deadline, () -> filters.select(view, where, deadline));
         } finally {
             memory.uncountHeap(parseBytes);
         }
@@ -80,7 +81,7 @@ final class ViewRunner {
                 id,
                 (info, view) -> {
                     FilteredRows rows = scope(view, where, memory, deadline);
-                    return runOnPool(view, () -> function.apply(rows));
+                    return runOnPool(view, memory, deadline, () -> function.apply(rows));
                 });
     }
 
@@ -121,9 +122,14 @@ final class ViewRunner {
     }
 
     /** Runs a read on a pool thread and waits for the result. */
+    <T> T runOnPool(
+            ReadView view, RequestMemory memory, Deadline deadline, ReadView.ReadTask<T> task) {
+        return pool.invoke(memory, deadline, () -> view.runRetained(task));
+    }
+
+    /** Runs a read whose caller has no deadline. */
     <T> T runOnPool(ReadView view, ReadView.ReadTask<T> task) {
-        List<Callable<T>> tasks = List.of(() -> view.runRetained(task));
-        return pool.invokeAll(tasks).getFirst();
+        return runOnPool(view, RequestMemory.unbounded(), Deadline.after(DEFAULT_TIMEOUT), task);
     }
 
     private static void release(ReadView view) {

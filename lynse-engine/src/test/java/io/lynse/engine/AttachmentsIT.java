@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
@@ -21,7 +22,6 @@ import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ApproximateIndexes;
-import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
@@ -116,7 +116,7 @@ class AttachmentsIT {
         var field =
                 new VectorField("f", DIMENSION, elements, IndexMode.DEFAULT, IndexParameters.NONE);
         try (Collection collection = open(elements);
-                var pool = new ComputePool(1, 10);
+                var pool = new ComputePool("lynse-compute-", 1, 10);
                 var cache = new SegmentIndexCache(cacheBytes);
                 var disabled =
                         new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));

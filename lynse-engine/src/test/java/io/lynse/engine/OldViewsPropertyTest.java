@@ -3,6 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
@@ -17,7 +18,6 @@ import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.search.ApproximateIndexes;
-import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
@@ -100,7 +100,7 @@ class OldViewsPropertyTest {
     private final RowChecksums checksums = new RowChecksums();
     private final List<RetainedView> retained = new ArrayList<>();
     private final FlushGate gate = new FlushGate();
-    private final ComputePool pool = new ComputePool(1, 10);
+    private final ComputePool pool = new ComputePool("lynse-compute-", 1, 10);
     private final QuantizedVectorCache quantized =
             new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));
     private final Searcher searcher = new Searcher(pool, ScanKernels.best(), quantized);

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Cancels one query on this process, and reports the memory that the query holds. The query's
@@ -24,6 +25,7 @@ public final class QueryControl {
 
     private final List<Runnable> listeners = new ArrayList<>(0);
     private final List<MemoryBudget.Share> shares = new ArrayList<>(0);
+    private final AtomicLong cpuNanos = new AtomicLong();
     private volatile @Nullable LynseError reason;
 
     /** Removes a listener or a share. */
@@ -90,6 +92,16 @@ public final class QueryControl {
         long bytes = 0;
         for (MemoryBudget.Share share : shares) bytes += share.bytes();
         return bytes;
+    }
+
+    /** Records time that the query has spent on a core. */
+    public void addCpuNanos(long nanos) {
+        if (this != NONE) cpuNanos.addAndGet(nanos);
+    }
+
+    /** Returns the recorded time. Schedulers favor the query that has used the least. */
+    public long cpuNanos() {
+        return cpuNanos.get();
     }
 
     private synchronized <T> void remove(List<T> list, T element) {

@@ -20,7 +20,7 @@ record Layout(String root) {
      * file permissions, text, network checks and periodic tasks.
      */
     static final Set<String> PROTO =
-            Set.of("model", "error", "wire", "memory", "files", "text", "net", "task");
+            Set.of("model", "error", "wire", "memory", "compute", "files", "text", "net", "task");
 
     /**
      * Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are

@@ -8,6 +8,8 @@ import java.util.concurrent.CancellationException;
  */
 public interface BuildMemory {
 
+    int ROWS_PER_CHECK = 32;
+
     /**
      * Reserves additional memory. A long build also calls this periodically with 0, so that it can
      * be stopped.
@@ -16,4 +18,9 @@ public interface BuildMemory {
      *     build must let this exception propagate.
      */
     void reserve(long bytes);
+
+    /** Lets a loop over rows stop or pause, even if the rows need no memory. */
+    default void beforeRow(int row) {
+        if (row % ROWS_PER_CHECK == 0) reserve(0);
+    }
 }

@@ -34,6 +34,7 @@ public record ElementIndexKey(ElementPath path, boolean timestamps)
         var picker = new FieldPicker(List.of(path.root()));
         PartRows rows = segment.rows();
         for (int row = 0; row < segment.size(); row++) {
+            memory.beforeRow(row);
             List<@Nullable Object> elements =
                     path.elements(picker.pick(rows.fields(row), 0)[0], _ -> {});
             if (timestamps) elements = times(elements);

@@ -24,6 +24,7 @@ public record FieldIndexKey(FieldPath path) implements SegmentIndexKey<FieldInde
         var reader = new PathReader(List.of(path));
         PartRows rows = segment.rows();
         for (int row = 0; row < segment.size(); row++) {
+            memory.beforeRow(row);
             builder.add(reader.read(rows.fields(row), 0)[0]);
         }
         return builder.build();

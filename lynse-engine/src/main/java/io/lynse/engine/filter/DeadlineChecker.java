@@ -1,24 +1,38 @@
 package io.lynse.engine.filter;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 
+import java.util.function.LongSupplier;
+
 /**
- * Enforces a deadline during filter evaluation. It counts steps of a few nanoseconds each and reads
- * the clock periodically. Checking once per row is not enough, because a row can contain a string
- * of any length, and a thread that runs past its deadline delays other requests. Not thread-safe.
+ * Enforces a deadline and the time slice during filter evaluation. It counts steps of a few
+ * nanoseconds each and reads the clock periodically. Checking once per row is not enough, because a
+ * row can contain a string of any length, and a thread that runs past its deadline delays other
+ * requests. Not thread-safe.
  */
 final class DeadlineChecker {
 
     private static final int STEPS_PER_CHECK = 1 << 16;
 
     private final Deadline deadline;
+    private final LongSupplier heldBytes;
     // Starts at zero, so that the first step detects an expired deadline.
-    private int stepsUntilCheck;
+    private long stepsUntilCheck;
+    private long stepsAtCheck;
 
     DeadlineChecker(Deadline deadline) {
+        this(deadline, () -> 0);
+    }
+
+    /**
+     * @param heldBytes returns the heap of the values that are being evaluated
+     */
+    DeadlineChecker(Deadline deadline, LongSupplier heldBytes) {
         this.deadline = deadline;
+        this.heldBytes = heldBytes;
     }
 
     /**
@@ -26,9 +40,14 @@ final class DeadlineChecker {
      *
      * @throws LynseException DeadlineExceeded if the deadline has passed
      */
-    void spend(int steps) {
+    void spend(long steps) {
         stepsUntilCheck -= steps;
         if (stepsUntilCheck < 0) checkDeadline();
+    }
+
+    /** Returns the sum of all steps so far. */
+    long spentSteps() {
+        return stepsAtCheck - stepsUntilCheck;
     }
 
     private void checkDeadline() {
@@ -38,7 +57,9 @@ final class DeadlineChecker {
                             "filter evaluation timed out: simplify the filter or increase the"
                                     + " timeout"));
         }
+        stepsAtCheck += STEPS_PER_CHECK - stepsUntilCheck;
         stepsUntilCheck = STEPS_PER_CHECK;
+        ComputePool.checkpoint(heldBytes);
     }
 
     /** Wraps a string so that each character read counts as the given number of steps. */

@@ -5,9 +5,11 @@ import io.lynse.model.field.Timestamp;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The test that a typed operator applies to one element. No test converts between types. Log
@@ -100,20 +102,29 @@ sealed interface ElementTest {
         @Override
         public boolean matches(Object element, DeadlineChecker deadline) {
             if (!(element instanceof String text) || query.isEmpty()) return false;
-            List<String> tokens = tokenizer.tokens(text, deadline::spend);
-            if (mode == Mode.PHRASE) {
-                for (int from = 0; from + query.size() <= tokens.size(); from++) {
-                    deadline.spend(query.size());
-                    if (tokens.subList(from, from + query.size()).equals(query)) return true;
-                }
-                return false;
-            }
-            for (String wanted : query) {
-                deadline.spend(tokens.size());
-                boolean found = tokens.contains(wanted);
-                if (found == (mode == Mode.ANY)) return found;
-            }
-            return mode == Mode.ALL;
+            Predicate<String> completesMatch =
+                    switch (mode) {
+                        case ANY -> query::contains;
+                        case ALL -> {
+                            var missing = new ArrayList<>(query);
+                            yield token -> missing.removeIf(token::equals) && missing.isEmpty();
+                        }
+                        case PHRASE -> {
+                            var latest = new ArrayList<String>(query.size());
+                            yield token -> {
+                                if (latest.size() == query.size()) latest.removeFirst();
+                                latest.add(token);
+                                return latest.equals(query);
+                            };
+                        }
+                    };
+            return tokenizer.anyToken(
+                    text,
+                    deadline::spend,
+                    token -> {
+                        deadline.spend(query.size());
+                        return completesMatch.test(token);
+                    });
         }
     }
 

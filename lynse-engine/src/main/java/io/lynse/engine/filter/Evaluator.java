@@ -33,6 +33,7 @@ import io.lynse.model.attachment.EncodedAttachments;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ record Evaluator(
     }
 
     private static final int OBJECT_STEPS = 64;
-    private static final int ARITHMETIC_STEPS = 8; // Operands can have thousands of digits.
+    private static final int ARITHMETIC_STEPS = 8;
     // At most about a millisecond, which needs no deadline checks in between.
     private static final int UNMETERED_STEPS_MAX = 1 << 16;
 
@@ -74,6 +75,7 @@ record Evaluator(
     }
 
     private @Nullable Object evaluate(Expression expression) {
+        deadlineChecker.spend(1);
         return switch (expression) {
             case Constant(Object value) -> value;
             case NumericString(String text, _) -> text;
@@ -111,15 +113,14 @@ record Evaluator(
             case Arithmetic(Expression left, Operation operation, Expression right) -> {
                 deadlineChecker.spend(ARITHMETIC_STEPS);
                 yield evaluate(left) instanceof Number a && evaluate(right) instanceof Number b
-                        ? compute(a, operation, b)
+                        ? metered(compute(a, operation, b))
                         : null;
             }
             case Call(Function function, List<Expression> arguments) -> {
                 var values = new ArrayList<@Nullable Object>(arguments.size());
                 for (Expression argument : arguments) {
                     Object value = evaluate(argument);
-                    if (value instanceof String text) deadlineChecker.spend(text.length());
-                    values.add(value);
+                    values.add(metered(value));
                 }
                 yield function.apply(values);
             }
@@ -160,6 +161,16 @@ record Evaluator(
                 yield missing == 0;
             }
         };
+    }
+
+    /** Counts the steps of an operation on a value. Converting a large integer is quadratic. */
+    private @Nullable Object metered(@Nullable Object value) {
+        if (value instanceof String text) deadlineChecker.spend(text.length());
+        if (value instanceof BigInteger number) {
+            long words = number.bitLength() / Integer.SIZE;
+            deadlineChecker.spend(words * words);
+        }
+        return value;
     }
 
     private List<@Nullable Object> values(ElementPath path) {

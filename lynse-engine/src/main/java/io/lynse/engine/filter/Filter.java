@@ -1,5 +1,6 @@
 package io.lynse.engine.filter;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.fieldindex.PathReader;
@@ -23,6 +24,7 @@ import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +42,14 @@ public final class Filter {
     private static final int DEPTH_MAX = 400;
 
     private static final int REASON_MAX = 200;
+    private static final int OBJECT_BYTES = 40;
 
     /** The fixed cost of one row, excluding its strings and arrays. */
     private static final int ROW_STEPS = 64;
+
+    private static final int BYTES_PER_STEP = 4;
+    private static final long UNKNOWN = -1;
+    private static final int RULES_PER_CHECKPOINT = 256;
 
     private static final @Nullable Object[] NO_VALUES = {};
 
@@ -141,8 +148,14 @@ public final class Filter {
         private final Map<String, Integer> rootPositions = new HashMap<>();
         private final DeadlineChecker deadlineChecker;
 
+        // The row that is being evaluated.
+        private @Nullable Object[] values = NO_VALUES;
+        private @Nullable Object[] rootValues = NO_VALUES;
+        private int encodedBytes;
+        private long heldBytes = UNKNOWN;
+
         Matcher(Deadline deadline) {
-            deadlineChecker = new DeadlineChecker(deadline);
+            deadlineChecker = new DeadlineChecker(deadline, this::heldBytes);
             for (String root : roots) rootPositions.put(root, rootPositions.size());
         }
 
@@ -169,9 +182,15 @@ public final class Filter {
          */
         boolean matches(
                 @Nullable RowId id, EncodedAttachments attachments, byte[] fields, int from) {
-            deadlineChecker.spend(ROW_STEPS);
-            @Nullable Object[] values = paths.isEmpty() ? NO_VALUES : reader.read(fields, from);
-            @Nullable Object[] rootValues =
+            // A pause between rows holds none of their values.
+            values = NO_VALUES;
+            rootValues = NO_VALUES;
+            heldBytes = 0;
+            encodedBytes = fields.length - from;
+            deadlineChecker.spend(ROW_STEPS + encodedBytes / BYTES_PER_STEP);
+            heldBytes = UNKNOWN;
+            values = paths.isEmpty() ? NO_VALUES : reader.read(fields, from);
+            rootValues =
                     roots.isEmpty()
                             ? NO_VALUES
                             : rootPicker.pick(fields, from, ElementPath.MISSING);
@@ -179,6 +198,36 @@ public final class Filter {
                     key -> rootValues[Objects.requireNonNull(rootPositions.get(key))];
             return new Evaluator(values, scope, id, attachments, deadlineChecker).isTrue(condition);
         }
+
+        private long heldBytes() {
+            if (heldBytes == UNKNOWN) {
+                heldBytes =
+                        encodedBytes
+                                + heapBytes(Arrays.asList(values))
+                                + heapBytes(Arrays.asList(rootValues));
+            }
+            return heldBytes;
+        }
+    }
+
+    /** Estimates the heap of a decoded value. Fields have a limited depth. */
+    private static long heapBytes(@Nullable Object value) {
+        long bytes = OBJECT_BYTES;
+        switch (value) {
+            case String text -> bytes += (long) text.length() * Character.BYTES;
+            case List<?> array -> {
+                for (Object element : array) bytes += heapBytes(element);
+            }
+            case Map<?, ?> object -> {
+                for (var member : object.entrySet())
+                    bytes +=
+                            OBJECT_BYTES
+                                    + heapBytes(member.getKey())
+                                    + heapBytes(member.getValue());
+            }
+            case null, default -> {}
+        }
+        return bytes;
     }
 
     /**
@@ -200,13 +249,18 @@ public final class Filter {
                                 + shortened));
     }
 
-    /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */
+    /**
+     * Rejects deep nesting, which would overflow the stack during parsing or evaluation. Also lets
+     * a long parse pause.
+     */
     private static final class DepthLimit implements ParseTreeListener {
 
         private int depth;
+        private int rules;
 
         @Override
         public void enterEveryRule(ParserRuleContext rule) {
+            if (++rules % RULES_PER_CHECKPOINT == 0) ComputePool.checkpoint();
             if (++depth > DEPTH_MAX) {
                 throw invalidFilter(
                         rule.getStart().getStartIndex(), "the condition is nested too deeply");

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * Splits text for {@code ANY_TEXT}.
@@ -21,6 +22,12 @@ record Tokenizer(boolean splitsAtWhitespace, boolean lowercases) {
      */
     List<String> tokens(String text, IntConsumer cost) {
         var tokens = new ArrayList<String>();
+        anyToken(text, cost, token -> !tokens.add(token));
+        return tokens;
+    }
+
+    /** Tests the tokens in order, until one passes. A list of all tokens could be very large. */
+    boolean anyToken(String text, IntConsumer cost, Predicate<String> test) {
         int start = 0;
         for (int at = 0; at <= text.length(); ) {
             cost.accept(STEPS_PER_CHARACTER);
@@ -29,13 +36,13 @@ record Tokenizer(boolean splitsAtWhitespace, boolean lowercases) {
             if (isSeparator(character)) {
                 if (start < at) {
                     String token = text.substring(start, at);
-                    tokens.add(lowercases ? token.toLowerCase(Locale.ROOT) : token);
+                    if (test.test(lowercases ? token.toLowerCase(Locale.ROOT) : token)) return true;
                 }
                 start = next;
             }
             at = next;
         }
-        return tokens;
+        return false;
     }
 
     private boolean isSeparator(int character) {

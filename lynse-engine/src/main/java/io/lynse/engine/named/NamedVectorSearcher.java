@@ -1,5 +1,6 @@
 package io.lynse.engine.named;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.codeindex.IndexedVectors;
 import io.lynse.engine.filter.FilteredRows;
@@ -11,7 +12,6 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.search.ApproximateIndex;
 import io.lynse.engine.search.ApproximateIndexes;
-import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.FieldGraph;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.RankedRows;
@@ -34,7 +34,6 @@ import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalDouble;
-import java.util.concurrent.Callable;
 
 /**
  * Runs searches of named vector fields. A segment is presented as a {@link FieldPart} to the scan
@@ -50,7 +49,7 @@ import java.util.concurrent.Callable;
  */
 public final class NamedVectorSearcher {
 
-    private static final int ROWS_PER_DEADLINE_CHECK = 1_024;
+    private static final int ROWS_PER_DEADLINE_CHECK = 128;
 
     private final ComputePool pool;
     private final Searcher searcher;
@@ -99,8 +98,7 @@ public final class NamedVectorSearcher {
         if (query.options().k() == 0 || view.counts().live() == 0) return Hits.NONE;
         view.recordScan(1);
         var search = new FieldSearch(filteredRows, field, query, deadline);
-        List<Callable<Hits>> tasks = List.of(() -> view.runRetained(() -> search.run(memory)));
-        return pool.invokeAll(tasks).getFirst();
+        return pool.invoke(memory, deadline, () -> view.runRetained(() -> search.run(memory)));
     }
 
     /** The state of one search. */
@@ -242,6 +240,7 @@ public final class NamedVectorSearcher {
         }
 
         private void checkDeadline() {
+            ComputePool.checkpoint();
             if (deadline.passed()) {
                 throw new LynseException(
                         new LynseError.DeadlineExceeded(

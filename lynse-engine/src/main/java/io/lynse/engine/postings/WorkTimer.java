@@ -1,5 +1,6 @@
 package io.lynse.engine.postings;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
@@ -34,5 +35,6 @@ public final class WorkTimer {
                             "the search timed out: use fewer query terms or increase the timeout"));
         }
         stepsUntilCheck = STEPS_PER_CHECK;
+        ComputePool.checkpoint();
     }
 }

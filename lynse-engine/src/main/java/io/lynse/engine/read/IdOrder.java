@@ -37,6 +37,8 @@ final class IdOrder {
     private final BytesRef from;
     private final int limit;
     private final RequestMemory memory;
+    private final RowPacer pacer = new RowPacer();
+
     private final TreeMap<BytesRef, Location> page = new TreeMap<>();
 
     private IdOrder(FilteredRows matching, WholeRowRequest.Scan scan, RequestMemory memory) {
@@ -75,6 +77,7 @@ final class IdOrder {
         if (terms.seekCeil(from) == TermsEnum.SeekStatus.END) return true;
         PostingsEnum docs = null;
         for (BytesRef key = terms.term(); key != null && admits(key); key = terms.next()) {
+            pacer.visit();
             docs = terms.postings(docs, PostingsEnum.NONE);
             while (docs.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
                 int row = docs.docID();
@@ -98,6 +101,7 @@ final class IdOrder {
         while (candidates.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
             int row = candidates.docID();
             if (!part.isLive(row)) continue;
+            pacer.visit();
             BytesRef key = rows.key(row);
             if (key.compareTo(from) >= 0 && admits(key)) offer(key, partIndex, row);
         }

@@ -122,6 +122,7 @@ public final class PageReader {
         private final PartRows rows;
         private final @Nullable FixedBitSet selected;
         private final Tombstones tombstones;
+        private final RowPacer pacer = new RowPacer();
 
         PartScan(FilteredRows matching, int partIndex, Tombstones tombstones) {
             this.partIndex = partIndex;
@@ -171,6 +172,7 @@ public final class PageReader {
         }
 
         OrderStamp stamp(int row) throws IOException {
+            pacer.visit();
             return new OrderStamp(rows.clock(row), rows.place(row));
         }
 

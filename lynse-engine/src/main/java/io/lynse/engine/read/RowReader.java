@@ -43,6 +43,7 @@ public final class RowReader {
     private final ReadView view;
     private final List<ViewPart> parts;
     private final PartRows[] rows;
+    private final RowPacer pacer = new RowPacer();
 
     public RowReader(ReadView view) {
         this(FilteredRows.all(view));
@@ -92,7 +93,9 @@ public final class RowReader {
             ViewPart part = parts.get(p);
             for (int row = 0; row < part.size(); row++) {
                 if (part.isStored(row)) {
-                    names.addAll(Fields.trusted(rows[p].fields(row)).toMap().keySet());
+                    byte[] fields = rows[p].fields(row);
+                    pacer.read(fields.length);
+                    names.addAll(Fields.trusted(fields).toMap().keySet());
                 }
             }
         }
@@ -114,6 +117,7 @@ public final class RowReader {
         var finder = new RowFinder(view);
         var found = new ArrayList<StoredRow>(ids.size());
         for (int row = 0; row < ids.size(); row++) {
+            pacer.visit();
             RowId id = ids.get(row);
             if (finder.find(id)) found.add(storedRow(finder.part(), finder.row(), id));
         }
@@ -127,6 +131,7 @@ public final class RowReader {
             if (onlyTombstoned && !part.mayHoldTombstones()) continue;
             for (int row = 0; row < part.size(); row++) {
                 if (!part.isStored(row) || onlyTombstoned && !part.isTombstoned(row)) continue;
+                pacer.visit();
                 long clock = rows[p].clock(row);
                 if (order.admits(clock)) {
                     order.offer(storedRow(p, row, RowKey.id(rows[p].key(row))));
@@ -145,6 +150,7 @@ public final class RowReader {
             for (int row = selected.nextDoc();
                     row != DocIdSetIterator.NO_MORE_DOCS;
                     row = selected.nextDoc()) {
+                pacer.visit();
                 if (parts.get(p).isStored(row)) {
                     found.add(storedRow(p, row, RowKey.id(rows[p].key(row))));
                 }
@@ -161,6 +167,7 @@ public final class RowReader {
             EncodedAttachments encoded = rows[row.part()].attachments(row.row());
             // Decoding widens float16 components, and each row has a map.
             if (!encoded.isEmpty()) memory.countHeap(ROW_BYTES + 2L * encoded.length());
+            pacer.read(encoded.length());
             attachments.add(encoded.decode());
         }
         return attachments;
@@ -181,10 +188,15 @@ public final class RowReader {
         for (StoredRow row : chosen) {
             PartRows part = rows[row.part()];
             if (withVectors) {
+                pacer.read((long) dimension * Float.BYTES);
                 vectors.asFloatBuffer().put(part.verifiedVector(row.row()));
                 vectors.position(vectors.position() + dimension * Float.BYTES);
             }
-            if (withFields) fields.add(Fields.trusted(part.fields(row.row())));
+            if (withFields) {
+                byte[] encoded = part.fields(row.row());
+                fields.add(Fields.trusted(encoded));
+                pacer.read(encoded.length);
+            }
         }
         return new Rows(
                 Ids.of(chosen.stream().map(StoredRow::id).toList()),

@@ -25,6 +25,8 @@ public final class WholeRowReader {
     private final WholeRowRequest request;
     private final RequestMemory memory;
     private final PartRows[] parts;
+    private final RowPacer pacer = new RowPacer();
+
     private final List<WholeRow> result = new ArrayList<>();
 
     private WholeRowReader(ReadView view, WholeRowRequest request, RequestMemory memory) {
@@ -59,6 +61,7 @@ public final class WholeRowReader {
         List<ViewPart> viewParts = view.parts();
         var added = new HashSet<RowId>();
         for (int i = 0; i < ids.size(); i++) {
+            pacer.visit();
             RowId id = ids.get(i);
             if (finder.find(id)
                     && viewParts.get(finder.part()).isLive(finder.row())
@@ -81,5 +84,6 @@ public final class WholeRowReader {
         var whole = new WholeRow(id, fields, attachments.lacksMain() ? null : vector, attachments);
         memory.countHeap(whole.heapBytes());
         result.add(whole);
+        pacer.read(whole.heapBytes());
     }
 }

@@ -19,6 +19,9 @@ public record BatchPlan(int queries, long hits) {
     // The size of one candidate: its location, score, key and id.
     private static final long CANDIDATE_BYTES = 160;
 
+    // The rows that one query keeps during a scan, whatever its k.
+    private static final long SCAN_BYTES = 24 << 10;
+
     public BatchPlan {
         if (queries < 0 || hits < 0) {
             throw new IllegalArgumentException(
@@ -42,6 +45,6 @@ public record BatchPlan(int queries, long hits) {
 
     /** Returns the additional memory that one block needs while it runs. */
     public long scratchBytes() {
-        return Math.min(queries, blockQueries()) * hits * CANDIDATE_BYTES;
+        return Math.min(queries, blockQueries()) * (SCAN_BYTES + hits * CANDIDATE_BYTES);
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.engine.search;
 
 import io.lynse.engine.index.kernels.ScanKernel;
 import io.lynse.engine.index.kernels.ScanKernels;
+import io.lynse.engine.index.kernels.ScanPacer;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.VectorRows;
 import io.lynse.engine.memtable.ViewPart;
@@ -29,6 +30,10 @@ import java.util.List;
 final class BlockScan {
 
     private static final int BLOCK_BYTES = 96 << 10;
+
+    /** Limits the scores of a block, which each query has, if the vectors are short. */
+    private static final int BLOCK_ROWS_MAX = 1_024;
+
     private static final ValueLayout.OfFloat FLOAT =
             ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -43,6 +48,7 @@ final class BlockScan {
     private final float[] norms;
     private final double largestNorm;
     private final float[][] out;
+    private final ScanPacer pacer;
 
     /**
      * @param pass queries whose parts have the same vectors
@@ -58,7 +64,8 @@ final class BlockScan {
         for (int q = 0; q < queries.length; q++) queries[q] = pass.get(q).scan().query();
         rows = part.rows();
         rowBytes = queries[0].length * elements.bytes();
-        blockRows = Math.max(4, BLOCK_BYTES / rowBytes & ~3);
+        blockRows = Math.clamp(BLOCK_BYTES / rowBytes & ~3, 4, BLOCK_ROWS_MAX);
+        pacer = new ScanPacer(queries[0].length);
         norms = metric == Metric.COSINE ? part.norms() : new float[0];
         largestNorm = metric == Metric.IP ? part.largestNorm() : 0;
         out = new float[queries.length][Math.min(blockRows, part.size())];
@@ -114,6 +121,7 @@ final class BlockScan {
                 kernel.innerProducts(memory, offset, block, queries, out);
             }
             for (int q = 0; q < queries.length; q++) {
+                pacer.spend(block);
                 QueryScan scan = pass.get(q).scan();
                 SearchedPart part = pass.get(q).part();
                 switch (metric) {

@@ -1,10 +1,12 @@
 package io.lynse.engine.search;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.index.hnsw.GraphSegments;
 import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.index.kernels.RangeCursor;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.ScanOptions;
+import io.lynse.engine.index.kernels.ScanPacer;
 import io.lynse.engine.index.kernels.SegmentHits;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.index.kernels.Workers;
@@ -96,6 +98,7 @@ final class ExactSearch {
             for (SearchedPart part : request.parts()) {
                 if (part.size() == 0) continue;
                 for (QueryScan scan : scans) {
+                    if (request.index() != null) ComputePool.checkpoint();
                     if (searchIndex(request.index(), part, metric, scan, request.options())) {
                         continue;
                     }
@@ -123,7 +126,10 @@ final class ExactSearch {
         var found = new ArrayList<List<List<TopRows.Hit>>>(pending.scansByRequest.size());
         for (List<QueryScan> scans : pending.scansByRequest) {
             var hits = new ArrayList<List<TopRows.Hit>>(scans.size());
-            for (QueryScan scan : scans) hits.add(scan.bestFirst());
+            for (QueryScan scan : scans) {
+                if (scan.k() > ViewSearch.SHARED_K_MAX) ComputePool.checkpoint();
+                hits.add(scan.bestFirst());
+            }
             found.add(hits);
         }
         return found;
@@ -165,10 +171,12 @@ final class ExactSearch {
         scoreCandidates(candidates, part, rows, metric, scan);
         // Duplicates come last: a large group is read only if its score is among the best k.
         double tolerance = index.duplicateTolerance(scan.query().length);
+        var pacer = new ScanPacer(scan.query().length);
         for (int row : candidates) {
             IntStream duplicates = index.duplicatesOf(part.part(), row);
             if (duplicates == null || !scan.isCompetitive(rows.vector(row), tolerance)) continue;
             for (PrimitiveIterator.OfInt iterator = duplicates.iterator(); iterator.hasNext(); ) {
+                pacer.spend(1);
                 int duplicate = iterator.nextInt();
                 if (part.accepts(duplicate)) scan.score(part, rows, duplicate);
             }
@@ -192,6 +200,7 @@ final class ExactSearch {
         for (PartScan each : pass) {
             SearchedPart part = each.part();
             QueryScan scan = each.scan();
+            ComputePool.checkpoint();
             boolean suitable =
                     scan.k() <= ViewSearch.SHARED_K_MAX
                             && (part.size() < segment.size() / ROWS_PER_GRAPH_CODE
@@ -221,7 +230,11 @@ final class ExactSearch {
         VectorPart vectors = part.part();
         List<ViewPart.VectorBlock> blocks = vectors.vectorBlocks();
         if (blocks == null || blocks.size() != 1 || !ScanOptions.supports(metric)) {
-            for (int i = 0; i < count; i++) scan.score(part, rows, accepted[i]);
+            var pacer = new ScanPacer(scan.query().length);
+            for (int i = 0; i < count; i++) {
+                pacer.spend(1);
+                scan.score(part, rows, accepted[i]);
+            }
             return;
         }
         // This scores four rows at a time, and reads the ids of only the best k.
@@ -284,7 +297,7 @@ final class ExactSearch {
         for (PartScan each : pass) {
             if (each.scan().k() > ViewSearch.SHARED_K_MAX) return 1;
         }
-        return 1 + pool.idleThreads();
+        return 1 + pool.idleCores();
     }
 
     private void scanQuantized(SegmentVectors quantized, List<PartScan> pass) throws IOException {
@@ -299,6 +312,7 @@ final class ExactSearch {
                         .searchAll(quantized, queries, options);
         VectorRows rows = pass.getFirst().part().part().rows();
         for (int q = 0; q < pass.size(); q++) {
+            ComputePool.checkpoint();
             pass.get(q).scan().offerAll(pass.get(q).part(), rows, found.get(q));
         }
     }
@@ -349,7 +363,9 @@ final class ExactSearch {
     private static void scoreEachRow(List<PartScan> pass, int from, int to) throws IOException {
         SearchedPart part = pass.getFirst().part();
         VectorRows rows = part.part().rows();
+        var pacer = new ScanPacer(pass.getFirst().scan().query().length);
         for (int row = part.next(from); row >= 0 && row < to; row = part.next(row + 1)) {
+            pacer.spend(pass.size());
             for (PartScan each : pass) each.scan().score(part, rows, row);
         }
     }

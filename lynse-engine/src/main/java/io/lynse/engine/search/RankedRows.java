@@ -9,6 +9,7 @@ import io.lynse.model.index.Metric;
 import org.apache.lucene.util.BytesRef;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalDouble;
 
 /**
@@ -61,6 +62,6 @@ public final class RankedRows {
      * @param memory charged for the fields
      */
     public Hits hits(boolean withFields, RequestMemory memory) throws IOException {
-        return Searcher.hits(view, top.bestFirst(), withFields, memory);
+        return new HitReader(view, withFields, memory).readAll(List.of(top.bestFirst())).getFirst();
     }
 }

@@ -1,26 +1,20 @@
 package io.lynse.engine.search;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
-import io.lynse.model.Ids;
 import io.lynse.model.Query;
-import io.lynse.model.RowId;
-import io.lynse.model.field.FieldBlock;
-import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.FixedBitSet;
@@ -47,12 +41,6 @@ public final class Searcher {
      */
     private static final int QUERIES_PER_SCAN = 8;
 
-    /**
-     * A hit's fields are copied about this often: read, collected in a growing buffer, and
-     * converted to text.
-     */
-    private static final long FIELD_COPIES = 4;
-
     private final ComputePool pool;
     private final ExactSearch exact;
     private final SharedScans sharedScans;
@@ -71,8 +59,7 @@ public final class Searcher {
      * @param queries vectors with finite components and the view's dimension
      * @param memory charged for the fields of the results
      * @return one result per query, in order
-     * @throws LynseException DeadlineExceeded if the deadline passes in the queue, Overloaded or
-     *     Unavailable
+     * @throws LynseException DeadlineExceeded, Overloaded or Unavailable
      */
     public List<Hits> search(
             FilteredRows filteredRows,
@@ -98,7 +85,8 @@ public final class Searcher {
                         memory,
                         deadline);
         if (request.isShort()) {
-            Optional<List<Hits>> found = pool.invokeShort(() -> runIfShort(request));
+            Optional<List<Hits>> found =
+                    pool.invokeShort(memory, deadline, () -> runIfShort(request));
             if (found.isPresent()) return found.get();
         }
         if (request.isSharable() && queries.length < SharedScans.QUERIES_MAX) {
@@ -108,14 +96,14 @@ public final class Searcher {
                 Math.clamp(
                         index != null ? queries.length : queries.length / QUERIES_PER_SCAN,
                         1,
-                        pool.threads());
+                        pool.cores());
         var tasks = new ArrayList<Callable<List<Hits>>>(taskCount);
         for (int task = 0; task < taskCount; task++) {
             int from = (int) ((long) queries.length * task / taskCount);
             int to = (int) ((long) queries.length * (task + 1) / taskCount);
-            tasks.add(() -> runQueued(request.withQueries(from, to)));
+            tasks.add(() -> run(request.withQueries(from, to)));
         }
-        return pool.invokeAll(tasks).stream().flatMap(List::stream).toList();
+        return pool.invokeAll(memory, deadline, tasks).stream().flatMap(List::stream).toList();
     }
 
     /** Receives the rows that {@link #scan} found. */
@@ -179,11 +167,6 @@ public final class Searcher {
                         });
     }
 
-    private List<Hits> runQueued(ViewSearch request) throws IOException {
-        if (request.deadline().passed()) throw deadlineExceeded();
-        return run(request);
-    }
-
     private List<Hits> run(ViewSearch request) throws IOException {
         return request.view()
                 .runRetained(() -> hits(request, exact.run(List.of(request)).getFirst()));
@@ -198,32 +181,7 @@ public final class Searcher {
 
     /** Returns the result of each query of a request. */
     static List<Hits> hits(ViewSearch request, List<List<TopRows.Hit>> found) throws IOException {
-        var results = new ArrayList<Hits>(found.size());
-        for (List<TopRows.Hit> best : found) {
-            results.add(
-                    hits(request.view(), best, request.options().withFields(), request.memory()));
-        }
-        return results;
-    }
-
-    static Hits hits(
-            ReadView view, List<TopRows.Hit> found, boolean withFields, RequestMemory memory)
-            throws IOException {
-        var scores = new float[found.size()];
-        var ids = new ArrayList<RowId>(scores.length);
-        var fields = new ArrayList<@Nullable Fields>();
-        List<ViewPart> parts = view.parts();
-        var readers = new PartRows[parts.size()];
-        for (int i = 0; i < scores.length; i++) {
-            TopRows.Hit hit = found.get(i);
-            scores[i] = hit.score();
-            ids.add(RowKey.id(hit.key()));
-            if (!withFields) continue;
-            if (readers[hit.part()] == null) readers[hit.part()] = parts.get(hit.part()).rows();
-            byte[] encoded = readers[hit.part()].fields(hit.row());
-            memory.countHeap(FIELD_COPIES * encoded.length);
-            fields.add(Fields.trusted(encoded));
-        }
-        return new Hits(Ids.of(ids), scores, withFields ? FieldBlock.of(fields) : FieldBlock.NONE);
+        return new HitReader(request.view(), request.options().withFields(), request.memory())
+                .readAll(found);
     }
 }

@@ -1,8 +1,11 @@
 package io.lynse.engine.search;
 
+import io.lynse.compute.ComputePool;
+import io.lynse.compute.PooledWork;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Hits;
+import io.lynse.model.QueryControl;
 import io.lynse.model.index.Metric;
 
 import java.io.IOException;
@@ -38,15 +41,18 @@ final class SharedScans {
     List<Hits> search(ViewSearch request) {
         var scan = new QueuedScan(request);
         pool.execute(scan);
-        return pool.await(scan.result);
+        return pool.await(scan, scan.result, request.deadline());
     }
 
-    private final class QueuedScan implements Runnable {
+    private final class QueuedScan implements PooledWork {
 
         private final ViewSearch request;
         private final Object vectors;
         private final Metric metric;
         private final CompletableFuture<List<Hits>> result = new CompletableFuture<>();
+
+        /** The requests of the pass that this task runs. */
+        private volatile List<QueuedScan> served = List.of(this);
 
         QueuedScan(ViewSearch request) {
             this.request = request;
@@ -55,11 +61,27 @@ final class SharedScans {
         }
 
         @Override
+        public QueryControl query() {
+            return request.deadline().control();
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return served.stream().allMatch(scan -> scan.request.deadline().passed());
+        }
+
+        @Override
+        public Object batchKey() {
+            return vectors;
+        }
+
+        @Override
         public void run() {
             var taken = new ArrayList<QueuedScan>(List.of(this));
             var retained = new ArrayList<QueuedScan>();
             try {
                 takeCompatible(taken);
+                served = List.copyOf(taken);
                 for (QueuedScan scan : taken) {
                     if (scan.retain()) retained.add(scan);
                 }
@@ -102,6 +124,7 @@ final class SharedScans {
             try {
                 List<Hits> hits;
                 try (var _ = request.view()) {
+                    if (result.isDone()) return; // The caller has stopped waiting.
                     hits = Searcher.hits(request, read.get());
                 }
                 result.complete(hits);

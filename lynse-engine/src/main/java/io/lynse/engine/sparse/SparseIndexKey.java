@@ -20,6 +20,7 @@ record SparseIndexKey(SparseField field) implements SegmentIndexKey<InvertedInde
         var builder = InvertedIndexBuilder.ofAllTerms(0, memory);
         PartRows rows = segment.rows();
         for (int row = 0; row < segment.size(); row++) {
+            memory.beforeRow(row);
             SparseVector vector = field.of(rows.attachments(row));
             for (int i = 0; i < vector.size(); i++)
                 builder.add(term(vector.index(i)), vector.value(i));

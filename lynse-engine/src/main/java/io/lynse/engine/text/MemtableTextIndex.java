@@ -1,13 +1,17 @@
 package io.lynse.engine.text;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.memtable.MemtableIndexes;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.postings.WorkTimer;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The text index of a growing memtable: immutable runs over consecutive rows. A search indexes the
@@ -20,8 +24,12 @@ import java.util.concurrent.CancellationException;
  */
 final class MemtableTextIndex implements MemtableIndexes.Index {
     private static final int RUN_ROWS_MAX = 4096;
+    private static final long DEADLINE_CHECK_MILLIS = 20;
 
     private record IndexedRun(TextIndex index, int viewSize) {}
+
+    /** Not a monitor, because its holder may be paused while other searches wait. */
+    private final ReentrantLock lock = new ReentrantLock();
 
     private final TextIndexKey key;
     private final List<IndexedRun> runs = new ArrayList<>();
@@ -33,7 +41,26 @@ final class MemtableTextIndex implements MemtableIndexes.Index {
     }
 
     /** Returns indexes for the first rows of the view. The caller scans any remaining rows. */
-    synchronized List<TextIndex> cover(MemtableView view, WorkTimer timer) throws IOException {
+    List<TextIndex> cover(MemtableView view, WorkTimer timer) throws IOException {
+        try {
+            while (!lock.tryLock() && !ComputePool.whileBlocked(this::awaitLock))
+                timer.checkDeadline();
+            return coverLocked(view, timer);
+        } finally {
+            if (lock.isHeldByCurrentThread()) lock.unlock();
+        }
+    }
+
+    private boolean awaitLock() throws InterruptedIOException {
+        try {
+            return lock.tryLock(DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for a text index");
+        }
+    }
+
+    private List<TextIndex> coverLocked(MemtableView view, WorkTimer timer) throws IOException {
         try {
             while (!full && endRow(runs.size()) < view.size() && isCurrent(view)) {
                 timer.checkDeadline();
@@ -74,6 +101,7 @@ final class MemtableTextIndex implements MemtableIndexes.Index {
     }
 
     private void reserve(long bytes) {
+        ComputePool.checkpoint();
         if (!memory.tryGrow(bytes)) throw new CancellationException("the text index does not fit");
     }
 

@@ -51,7 +51,10 @@ record TextIndexKey(List<String> fields, Language language) implements SegmentIn
         var builder = InvertedIndexBuilder.ofAllTerms(from, memory);
         var analyzer = new FieldAnalyzer(fields, language);
         PartRows rows = part.rows();
-        for (int row = from; row < to; row++) analyzer.addRow(rows.fields(row), builder);
+        for (int row = from; row < to; row++) {
+            memory.beforeRow(row);
+            analyzer.addRow(rows.fields(row), builder);
+        }
         return new TextIndex(builder.build(), builder.lengths());
     }
 }

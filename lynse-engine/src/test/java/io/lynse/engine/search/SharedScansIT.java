@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.flush.FlushObserver;
@@ -76,7 +77,7 @@ class SharedScansIT {
                     1,
                     FlushObserver.NONE);
     private final IndexScheduler indexing = new IndexScheduler(GraphBuilds.ofThisProcess());
-    private final ComputePool pool = new ComputePool(1, 32);
+    private final ComputePool pool = new ComputePool("lynse-compute-", 1, 32);
     private final QuantizedVectorCache quantized =
             new QuantizedVectorCache(new QuantizationSettings(1, 1 << 30, Duration.ZERO));
     private final QuantizedVectorCache disabled =
@@ -205,7 +206,7 @@ class SharedScansIT {
     void idleThreadsDoNotChangeTheResults(Metric metric, boolean quantize, int queries)
             throws IOException {
         ViewSearch request = request(everyNth(view(), 2), metric, TEN, queries);
-        try (var idle = new ComputePool(3, 8)) {
+        try (var idle = new ComputePool("lynse-compute-", 3, 8)) {
             var exact = new ExactSearch(idle, ScanKernels.best(), quantize ? quantized : disabled);
 
             assertExact(request, Searcher.hits(request, exact.run(List.of(request)).getFirst()));

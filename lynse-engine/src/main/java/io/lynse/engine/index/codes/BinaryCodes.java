@@ -1,5 +1,6 @@
 package io.lynse.engine.index.codes;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.index.Distances;
 import io.lynse.engine.index.kernels.AcceptRows;
 import io.lynse.engine.index.kernels.ScanKernels;
@@ -59,6 +60,7 @@ final class BinaryCodes implements RowCodes {
             @Override
             public void scan(int from, int to) {
                 for (int slot = from; slot < to; slot++) {
+                    if (slot % PAGE_SLOTS == 0) ComputePool.checkpoint();
                     double score =
                             -distance(bits, pages[slot / PAGE_SLOTS], slot % PAGE_SLOTS * words);
                     if (score < best.threshold()) continue;

@@ -2,6 +2,7 @@ package io.lynse.engine.index.codes;
 
 import static io.lynse.engine.index.codes.BlockKernel.ROWS;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.index.kernels.AcceptRows;
 
 import org.apache.lucene.util.ArrayUtil;
@@ -18,6 +19,9 @@ final class DenseScan implements RowCodes.CodeScan {
 
     /** Limits the memory of a search. A full list is re-ranked early. */
     private static final int DEFERRED_MAX = 1 << 15;
+
+    /** A step scans one block or re-ranks one row. */
+    private static final int STEPS_PER_CHECKPOINT = 256;
 
     /** Computes the float32 score of a row. Higher is better. */
     interface Reranker {
@@ -46,6 +50,7 @@ final class DenseScan implements RowCodes.CodeScan {
     private int[] deferredSlots = new int[256];
     private float[] deferredBounds = new float[256];
     private int deferred;
+    private int steps;
 
     /** The lowest useful score, without the constant. */
     private float threshold;
@@ -69,6 +74,7 @@ final class DenseScan implements RowCodes.CodeScan {
     public void scan(int from, int to) throws IOException {
         for (int slot = from; slot < to; slot = (slot / ROWS + 1) * ROWS) {
             int block = slot / ROWS;
+            step();
             query.products.compute(blocks.codes[block], sums);
             long selected =
                     query.kernel.select(query.estimator, sums, blocks.factors, block, threshold);
@@ -106,6 +112,10 @@ final class DenseScan implements RowCodes.CodeScan {
         }
     }
 
+    private void step() {
+        if (++steps % STEPS_PER_CHECKPOINT == 0) ComputePool.checkpoint();
+    }
+
     private void rerankDeferred() throws IOException {
         for (int i = 0; i < deferred; i++) {
             if (deferredBounds[i] >= threshold) rerank(deferredSlots[i]);
@@ -116,6 +126,7 @@ final class DenseScan implements RowCodes.CodeScan {
     private void rerank(int slot) throws IOException {
         int row = blocks.slots.row(slot);
         if (!accepted.accepts(row) || reranked.getAndSet(row)) return;
+        step();
         best.offer(row, reranker.score(row));
         threshold = (float) (best.threshold() - query.constant);
     }

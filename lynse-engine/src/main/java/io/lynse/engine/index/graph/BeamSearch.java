@@ -1,5 +1,7 @@
 package io.lynse.engine.index.graph;
 
+import io.lynse.compute.ComputePool;
+
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.LongHeap;
@@ -21,6 +23,9 @@ final class BeamSearch {
 
     /** The number of nodes that one step expands. The cache misses of their neighbors overlap. */
     private static final int STEP_NODES = 2;
+
+    /** A search with the default beam has fewer steps. */
+    private static final int STEPS_PER_CHECKPOINT = 256;
 
     /** Clearing this many consecutive words takes about as long as clearing one at random. */
     private static final int WORDS_PER_STORE = 8;
@@ -144,7 +149,9 @@ final class BeamSearch {
         // Every node is reachable from the entry node, but not from every other node.
         batch[1] = links.entry();
         int count = visit(links.entry()) ? 2 : 1;
+        int steps = 0;
         while (visitedCount <= visitLimit && (target == Links.NONE || !isVisited(target))) {
+            if (++steps % STEPS_PER_CHECKPOINT == 0) ComputePool.checkpoint();
             scorer.distances(batch, count, batchDistances);
             offerBatch(count, accepted);
             count = expand(level);

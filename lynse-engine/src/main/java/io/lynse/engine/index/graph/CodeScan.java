@@ -1,5 +1,6 @@
 package io.lynse.engine.index.graph;
 
+import io.lynse.engine.index.kernels.ScanPacer;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.LongHeap;
@@ -68,10 +69,12 @@ public final class CodeScan {
         var lowest = new LongHeap(capacity);
         var batch = new int[BATCH];
         var estimates = new float[BATCH];
+        var pacer = new ScanPacer(query.length);
         for (int row = nextRow.applyAsInt(0); row >= 0; ) {
             int count = 0;
             for (; row >= 0 && count < BATCH; row = nextRow.applyAsInt(row + 1))
                 batch[count++] = row;
+            pacer.spend(count);
             scorer.distances(batch, count, estimates);
             for (int i = 0; i < count; i++) {
                 float bound = withRounding(batch[i], scorer.lowerBound(batch[i], estimates[i]));

@@ -1,16 +1,21 @@
 package io.lynse.engine.index.kernels;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * The rows that may still be among the best k, with lower and upper bounds on their distance keys.
  * The k-th smallest upper bound is the pruning limit: a row whose lower bound exceeds it is
  * excluded. Excluded rows are removed only when the arrays fill up, so the size stays close to the
- * number of survivors.
+ * number of survivors. If too many survive, as for a zero query, the owner must {@link #retain}
+ * only the best.
  */
 final class Candidates {
 
     private static final int INITIAL_CAPACITY = 256;
+
+    /** For embeddings, a few dozen rows more than k survive. */
+    private static final int CAPACITY_MAX = 1_024;
 
     private final int k;
     private final double maxKey;
@@ -77,23 +82,45 @@ final class Candidates {
         return true;
     }
 
+    /** Returns whether the next {@link #add} would grow the arrays beyond their limit. */
+    boolean isFull() {
+        if (size < rows.length || size < Math.max(CAPACITY_MAX, 4L * k)) return false;
+        prune();
+        return size > rows.length / 2;
+    }
+
+    /** Removes all other rows. The limit stays valid, because it needs only k distinct rows. */
+    void retain(int[] keptRows) {
+        int[] sorted = keptRows.clone();
+        Arrays.sort(sorted);
+        keepIf(i -> Arrays.binarySearch(sorted, rows[i]) >= 0);
+    }
+
     /** Adds the candidates that another thread found in different rows. */
     void addAll(Candidates other) {
         for (int i = 0; i < other.size; i++) add(other.rows[i], other.low[i], other.high[i]);
     }
 
-    private void pruneOrGrow() {
+    private void prune() {
         float limit = Math.nextUp((float) limit());
+        keepIf(i -> !(low[i] > limit));
+    }
+
+    private void keepIf(IntPredicate candidate) {
         int kept = 0;
         for (int i = 0; i < size; i++) {
-            if (low[i] > limit) continue;
+            if (!candidate.test(i)) continue;
             rows[kept] = rows[i];
             low[kept] = low[i];
             high[kept] = high[i];
             kept++;
         }
         size = kept;
-        if (kept <= rows.length / 2) return;
+    }
+
+    private void pruneOrGrow() {
+        prune();
+        if (size <= rows.length / 2) return;
         int capacity = Math.multiplyExact(rows.length, 2);
         rows = Arrays.copyOf(rows, capacity);
         low = Arrays.copyOf(low, capacity);

@@ -1,5 +1,6 @@
 package io.lynse.engine.index.kernels;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.index.Distances;
 
 import jdk.incubator.vector.VectorShape;
@@ -125,6 +126,7 @@ public final class FlatScanner {
                 int[] rows =
                         IntStream.range(0, segment.rows()).filter(own.accept()::accepts).toArray();
                 results[i] = searchRows(segment, rows, queries.get(i), own);
+                ComputePool.checkpoint();
             } else {
                 scanned.add(i);
             }
@@ -165,7 +167,7 @@ public final class FlatScanner {
         QuantizedVectors quantized = segment.quantized();
         var codes = new QueryCodes[queries.length];
         Arrays.setAll(codes, i -> QueryCodes.of(queries[i], quantized, options[i].metric()));
-        List<GroupScan> scans = scan(quantized, codes, queries, options);
+        List<GroupScan> scans = scan(segment, quantized, codes, queries, options);
 
         var results = new SegmentHits[queries.length];
         var next = new AtomicInteger();
@@ -176,6 +178,7 @@ public final class FlatScanner {
                     for (int i = next.getAndIncrement();
                             i < queries.length;
                             i = next.getAndIncrement()) {
+                        if (queries.length > 1) ComputePool.checkpoint();
                         results[i] =
                                 rescore(segment, queries[i], mergeCandidates(scans, i), options[i]);
                     }
@@ -184,6 +187,7 @@ public final class FlatScanner {
     }
 
     private List<GroupScan> scan(
+            SegmentVectors segment,
             QuantizedVectors quantized,
             QueryCodes[] codes,
             float[][] queries,
@@ -196,7 +200,7 @@ public final class FlatScanner {
                 executor,
                 workers,
                 () -> {
-                    var scan = new GroupScan(quantized, options, codes, tiles, queries);
+                    var scan = new GroupScan(segment, quantized, options, codes, tiles, queries);
                     synchronized (scans) {
                         scans.add(scan);
                     }

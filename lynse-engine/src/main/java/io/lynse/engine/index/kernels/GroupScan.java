@@ -15,18 +15,25 @@ final class GroupScan {
     private final ScoreBound[] bounds;
     private final Candidates[] candidates;
     private final int[] dots;
+    private final SegmentVectors segment;
+    private final float[][] queries;
+    private final ScanPacer pacer;
 
     /**
      * @param codes the quantized form of each query
      * @param tiles the same codes, from {@link #tiles}
      */
     GroupScan(
+            SegmentVectors segment,
             QuantizedVectors quantized,
             ScanOptions[] options,
             QueryCodes[] codes,
             List<DotKernels.Tile> tiles,
             float[][] queries) {
+        this.segment = segment;
         this.quantized = quantized;
+        this.queries = queries;
+        pacer = new ScanPacer(segment.dimension());
         this.options = options;
         this.tiles = tiles;
         bounds = new ScoreBound[codes.length];
@@ -51,6 +58,7 @@ final class GroupScan {
 
     void scan(int fromGroup, int toGroup) {
         for (int group = fromGroup; group < toGroup; group++) {
+            pacer.spend((long) Lanes.GROUP_ROWS * queries.length);
             long offset = quantized.groupOffset(group);
             int query = 0;
             for (DotKernels.Tile tile : tiles) {
@@ -77,9 +85,18 @@ final class GroupScan {
         }
     }
 
+    /** Bounds the memory of a query whose rows the quantized vectors cannot tell apart. */
+    private void keepBest(int query) {
+        Candidates kept = candidates[query];
+        var rescorer = new Rescorer(segment, queries[query], options[query]);
+        for (int i = 0; i < kept.size(); i++) rescorer.add(kept.row(i));
+        kept.retain(rescorer.best().rows());
+    }
+
     private void collectRow(int query, int first, int row, int dot, long statistics) {
         ScoreBound bound = bounds[query];
         Candidates kept = candidates[query];
+        if (kept.isFull()) keepBest(query);
         bound.computeBounds(dot, statistics, row);
         if (kept.add(first + row, bound.low, bound.high)) bound.setLimit(kept.limit());
     }

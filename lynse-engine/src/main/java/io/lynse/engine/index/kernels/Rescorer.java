@@ -24,6 +24,7 @@ final class Rescorer {
     private final int[] pending = new int[BLOCK];
     private final double[] sums = new double[BLOCK];
     private final double[] squares = new double[BLOCK];
+    private final ScanPacer pacer;
     private int count;
 
     Rescorer(SegmentVectors vectors, float[] query, ScanOptions options) {
@@ -34,6 +35,7 @@ final class Rescorer {
         this.best = new BestRows(options.k(), options.ties());
         this.maxKey = options.scoreFloor().maxDistanceKey(metric);
         this.block = new float[BLOCK][vectors.dimension()];
+        this.pacer = new ScanPacer(vectors.dimension());
     }
 
     /** Queues a row. It is scored no later than the next {@link #flush}. */
@@ -45,6 +47,7 @@ final class Rescorer {
 
     void flush() {
         if (count == 0) return;
+        pacer.spend(count);
         float[] a = block[0];
         float[] b = block[1];
         float[] c = block[2];

@@ -1,5 +1,7 @@
 package io.lynse.engine.index.kernels;
 
+import io.lynse.compute.ComputePool;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,9 +38,21 @@ public final class Workers {
         try {
             work.run();
         } finally {
-            helpers.forEach(Worker::cancelOrAwait);
+            awaitStarted(helpers);
         }
         helpers.forEach(Worker::rethrow);
+    }
+
+    private static void awaitStarted(List<Worker> helpers) {
+        helpers.forEach(Worker::cancelUnlessStarted);
+        if (helpers.stream().allMatch(helper -> helper.completion.isDone())) return;
+        // A helper may be paused, and then needs this thread's core.
+        ComputePool.whileBlocked(
+                () -> {
+                    for (Worker helper : helpers)
+                        helper.completion.exceptionally(failure -> null).join();
+                    return true;
+                });
     }
 
     private static final class Worker implements Runnable {
@@ -61,12 +75,8 @@ public final class Workers {
             }
         }
 
-        void cancelOrAwait() {
-            if (claimed.compareAndSet(false, true)) {
-                completion.complete(null);
-            } else {
-                completion.exceptionally(failure -> null).join();
-            }
+        void cancelUnlessStarted() {
+            if (claimed.compareAndSet(false, true)) completion.complete(null);
         }
 
         void rethrow() {

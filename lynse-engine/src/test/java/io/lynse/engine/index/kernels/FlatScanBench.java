@@ -244,6 +244,7 @@ final class FlatScanBench {
             QueryCodes[] one = {QueryCodes.of(query(i), vectors.quantized(), Metric.IP)};
             var scan =
                     new GroupScan(
+                            vectors,
                             vectors.quantized(),
                             new ScanOptions[] {options},
                             one,

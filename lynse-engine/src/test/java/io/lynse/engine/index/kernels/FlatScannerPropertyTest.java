@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.ArrayList;
@@ -111,6 +112,42 @@ class FlatScannerPropertyTest {
                         found.get(i),
                         BruteForce.search(rows, queries.get(i), options),
                         options.toString());
+            }
+        }
+    }
+
+    /** With many shapes, the quantized vectors exclude few rows. */
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(Shape.class)
+    void keepsFewCandidatesAndStillMatchesBruteForce(Shape shape) {
+        var random = new Random(SEED);
+        int dimension = 8;
+        float[][] rows = shape.rows(random, 5_000, dimension);
+        int[] shuffled = permutation(random, rows.length);
+        try (var segment = Segments.of(ElementType.FLOAT32, rows, dimension, 0)) {
+            for (Metric metric : METRICS) {
+                for (float[] query : List.of(new float[dimension], rows[0])) {
+                    ScanOptions options =
+                            options(random, metric, 40, shuffled, rows, List.of(query));
+                    ScanOptions anyRow = new ScanOptions(metric, 10);
+                    for (ScanOptions each : List.of(options, anyRow)) {
+                        assertSame(
+                                FlatScanner.singleThreaded().search(segment, query, each),
+                                BruteForce.search(rows, query, each),
+                                each.toString());
+                    }
+                    QueryCodes[] codes = {QueryCodes.of(query, segment.quantized(), metric)};
+                    var scan =
+                            new GroupScan(
+                                    segment,
+                                    segment.quantized(),
+                                    new ScanOptions[] {anyRow},
+                                    codes,
+                                    GroupScan.tiles(codes),
+                                    new float[][] {query});
+                    scan.scan(0, segment.quantized().groups());
+                    assertThat(scan.candidates(0).size()).isLessThanOrEqualTo(1_024);
+                }
             }
         }
     }

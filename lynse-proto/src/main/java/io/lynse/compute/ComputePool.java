@@ -1,0 +1,504 @@
+package io.lynse.compute;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs the CPU-bound work of queries on platform threads, one running task per core. Virtual
+ * threads are not preempted, so long computations on them would starve other requests. Only {@link
+ * #invokeShort} runs a task on the caller's thread. Thread-safe.
+ *
+ * <p>A long task calls {@link #checkpoint} about once per millisecond. There it stops if its
+ * deadline has passed. After each time slice, it also pauses if the {@link CoreScheduler} prefers
+ * another task. A paused task keeps its thread, so it can pause at any depth, even inside one match
+ * of a regular expression.
+ *
+ * <p>A task must not reach a checkpoint while it holds a monitor, and must use {@link
+ * #whileBlocked} to wait for another task. Otherwise all cores could wait for a paused task.
+ */
+public final class ComputePool implements AutoCloseable {
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    static final Duration TIME_SLICE = Duration.ofMillis(5);
+
+    /** Limits the threads. Beyond it, a queued task waits until a started task has finished. */
+    private static final int PAUSED_MAX = 256;
+
+    /** A waiting thread checks its deadline at this interval. */
+    private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** RE2/J recurses once per instruction of a pattern. Unused stack takes no memory. */
+    private static final long STACK_BYTES = 8 << 20;
+
+    /** A short task that takes longer is probably reading from disk or running uncompiled code. */
+    static final Duration SHORT_TIME_MAX = Duration.ofMillis(10);
+
+    /** The number of short tasks that run on the pool after a slow one. */
+    static final int POOLED_AFTER_SLOW = 16;
+
+    private static final ScopedValue<Running> CURRENT = ScopedValue.newInstance();
+
+    private record Running(ComputePool pool, Task task) {}
+
+    /** Ends a short task that has held its caller's thread for too long. */
+    private static final class NotShortException extends RuntimeException {
+        NotShortException() {
+            super(null, null, false, false);
+        }
+    }
+
+    private final int cores;
+    private final CoreScheduler scheduler;
+    private final ExecutorService threads;
+    private final LongSupplier nanoClock;
+    private final Semaphore callerPermits;
+
+    /** The number of tasks that are queued, paused or running, on any thread. */
+    private final AtomicInteger load = new AtomicInteger();
+
+    private final AtomicInteger pooledShortTasks = new AtomicInteger();
+
+    /**
+     * Creates a pool. Threads start on demand.
+     *
+     * @param threadPrefix the name of a thread, without its number
+     * @param cores the maximum number of tasks that run at once
+     * @param queueMax the maximum number of tasks that wait for their start
+     */
+    public ComputePool(String threadPrefix, int cores, int queueMax) {
+        this(threadPrefix, cores, queueMax, System::nanoTime);
+    }
+
+    ComputePool(String threadPrefix, int cores, int queueMax, LongSupplier nanoClock) {
+        this.cores = cores;
+        this.nanoClock = nanoClock;
+        callerPermits = new Semaphore(cores);
+        scheduler = new CoreScheduler(cores, queueMax, cores + PAUSED_MAX, TIME_SLICE.toNanos());
+        threads =
+                new ThreadPoolExecutor(
+                        cores,
+                        Integer.MAX_VALUE, // The scheduler limits the threads.
+                        1,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        Thread.ofPlatform()
+                                .daemon()
+                                .stackSize(STACK_BYTES)
+                                .name(threadPrefix, 0)
+                                .factory());
+    }
+
+    /** Returns the maximum number of tasks that run at once. */
+    public int cores() {
+        return cores;
+    }
+
+    /**
+     * Lets the pool stop or pause the current task. Outside a task, this has no effect.
+     *
+     * @throws LynseException DeadlineExceeded if the task's deadline has passed
+     */
+    public static void checkpoint() {
+        checkpoint(() -> 0);
+    }
+
+    /**
+     * Like {@link #checkpoint()}, for a task that holds heap that no budget counts. Few tasks run
+     * at once, but many can be paused, so a pause charges this heap to the task's request.
+     *
+     * @throws LynseException also an error of the request's memory
+     */
+    public static void checkpoint(LongSupplier heldBytes) {
+        if (!CURRENT.isBound()) return;
+        Running running = CURRENT.get();
+        running.pool.endSliceIfDue(running.task, heldBytes);
+    }
+
+    /** An action that waits, and that may throw {@code E}. */
+    public interface Wait<T, E extends Exception> {
+        T await() throws E;
+    }
+
+    /**
+     * Waits for another thread, and lets other tasks use the current task's core meanwhile.
+     *
+     * @throws LynseException DeadlineExceeded if the task's deadline passes before it has a core
+     *     again. The wait has ended by then.
+     */
+    public static <T, E extends Exception> T whileBlocked(Wait<T, E> wait) throws E {
+        if (!CURRENT.isBound() || CURRENT.get().task.isOnCaller) return wait.await();
+        ComputePool pool = CURRENT.get().pool;
+        Task task = CURRENT.get().task;
+        task.endSlice(pool.nanoClock.getAsLong());
+        pool.start(pool.scheduler.block(task));
+        try {
+            return wait.await();
+        } finally {
+            pool.pause(task);
+        }
+    }
+
+    /** Runs one task as {@link #invokeAll} does. */
+    public <T> T invoke(RequestMemory memory, Deadline deadline, Callable<T> task) {
+        return invokeAll(memory, deadline, List.of(task)).getFirst();
+    }
+
+    /**
+     * Runs the tasks and waits for all of them. If a task fails, the others stop. Its exception is
+     * rethrown, with an IOException wrapped in an UncheckedIOException.
+     *
+     * @param memory charged for the heap that a paused task holds
+     * @return the results, in task order
+     * @throws LynseException Overloaded if the queue is full, or DeadlineExceeded
+     */
+    public <T> List<T> invokeAll(RequestMemory memory, Deadline deadline, List<Callable<T>> tasks) {
+        var firstFailure = new AtomicReference<@Nullable RuntimeException>();
+        var submitted = new ArrayList<Invocation<T>>(tasks.size());
+        try {
+            for (Callable<T> task : tasks) {
+                var invocation = new Invocation<>(task, memory, deadline, firstFailure);
+                execute(invocation);
+                submitted.add(invocation);
+            }
+        } catch (LynseException rejected) {
+            firstFailure.compareAndSet(null, rejected);
+        }
+        var results = new ArrayList<T>(tasks.size());
+        for (Invocation<T> invocation : submitted) {
+            try {
+                // A started task still uses the request's memory, and stops at its next checkpoint.
+                results.add(
+                        await(
+                                invocation.result,
+                                () -> invocation.isAbandoned() && remove(invocation)));
+            } catch (RuntimeException failure) {
+                firstFailure.compareAndSet(null, failure);
+            }
+        }
+        RuntimeException failure = firstFailure.get();
+        if (failure != null) throw failure;
+        return results;
+    }
+
+    /**
+     * Runs a task that should take well under a millisecond, with the errors of {@link #invokeAll}.
+     * The task runs on the calling thread, which saves two context switches. It runs on the pool if
+     * as many callers are computing as the pool has cores, if a recent short task was slow, or if
+     * its query has already used much CPU time.
+     *
+     * @param task must be repeatable: if it is slow, it ends at a checkpoint and restarts on the
+     *     pool
+     */
+    public <T> T invokeShort(RequestMemory memory, Deadline deadline, Callable<T> task) {
+        boolean recentlySlow = pooledShortTasks.get() > 0 && pooledShortTasks.getAndDecrement() > 0;
+        if (recentlySlow
+                || deadline.control().cpuNanos() > SHORT_TIME_MAX.toNanos()
+                || scheduler.isClosed()
+                || !callerPermits.tryAcquire()) {
+            return invoke(memory, deadline, () -> callTimed(task));
+        }
+        var work = new Invocation<>(task, memory, deadline, new AtomicReference<>());
+        var state = new Task(work, work, true);
+        state.sliceStartNanos = nanoClock.getAsLong();
+        load.incrementAndGet();
+        try {
+            return ScopedValue.where(CURRENT, new Running(this, state)).call(() -> callTimed(task));
+        } catch (NotShortException slow) {
+            pooledShortTasks.set(POOLED_AFTER_SLOW);
+        } catch (Exception failure) {
+            throw unchecked(failure);
+        } finally {
+            state.endSlice(nanoClock.getAsLong());
+            load.decrementAndGet();
+            callerPermits.release();
+        }
+        return invoke(memory, deadline, task);
+    }
+
+    private <T> T callTimed(Callable<T> task) throws Exception {
+        long startNanos = nanoClock.getAsLong();
+        T result = task.call();
+        if (nanoClock.getAsLong() - startNanos > SHORT_TIME_MAX.toNanos()) {
+            pooledShortTasks.set(POOLED_AFTER_SLOW);
+        }
+        return result;
+    }
+
+    /**
+     * Queues a task. Unless it is {@link PooledWork}, it has the query and the deadline of the
+     * current task.
+     *
+     * @throws LynseException Overloaded if the queue is full, or Unavailable if the pool is closed
+     */
+    public void execute(Runnable task) {
+        try {
+            executeOrReject(task);
+        } catch (RejectedExecutionException rejected) {
+            throw new LynseException(
+                    scheduler.isClosed()
+                            ? new LynseError.Unavailable("the node is stopping", RETRY_AFTER)
+                            : new LynseError.Overloaded("too many reads are waiting", RETRY_AFTER),
+                    rejected);
+        }
+    }
+
+    /**
+     * Like {@link #execute}, but rejects a task as an {@link java.util.concurrent.Executor} does.
+     */
+    public void executeOrReject(Runnable task) {
+        PooledWork work =
+                task instanceof PooledWork own
+                        ? own
+                        : new Subtask(task, CURRENT.isBound() ? CURRENT.get().task : null);
+        load.incrementAndGet();
+        Task startable;
+        try {
+            startable = scheduler.submit(new Task(work, task, false));
+        } catch (RejectedExecutionException rejected) {
+            load.decrementAndGet();
+            throw rejected;
+        }
+        start(startable);
+    }
+
+    /**
+     * Waits for the result of a queued task, with the errors of {@link #invokeAll}. At the deadline
+     * this returns at once, so a started task may outlive its request.
+     */
+    public <T> T await(Runnable task, Future<T> result, Deadline deadline) {
+        try {
+            return await(result, deadline::passed);
+        } finally {
+            if (result.cancel(false)) remove(task);
+        }
+    }
+
+    private static <T> T await(Future<T> result, BooleanSupplier givesUp) {
+        while (true) {
+            try {
+                return result.get(POLL_NANOS, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException stillRunning) {
+                if (givesUp.getAsBoolean()) throw timedOutWaiting();
+            } catch (ExecutionException failed) {
+                throw unchecked(failed.getCause() == null ? failed : failed.getCause());
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new LynseException(
+                        new LynseError.Unavailable("the read was interrupted", RETRY_AFTER),
+                        interrupted);
+            }
+        }
+    }
+
+    /** Returns a snapshot of the queued tasks, oldest first. */
+    public List<Runnable> queued() {
+        return scheduler.queued();
+    }
+
+    /** Removes a queued task. If this returns true, the caller must do the task's work. */
+    public boolean remove(Runnable task) {
+        if (!scheduler.remove(task)) return false;
+        load.decrementAndGet();
+        return true;
+    }
+
+    /** Returns the number of cores that have no work. */
+    public int idleCores() {
+        return Math.max(0, cores - load.get());
+    }
+
+    /** Returns whether there are more tasks than cores. */
+    public boolean isContended() {
+        return load.get() > cores;
+    }
+
+    /** Stops accepting tasks. Accepted tasks finish on their own. */
+    @Override
+    public void close() {
+        scheduler.close();
+        stopThreadsIfDone();
+    }
+
+    /** A paused task can still hand its core to a queued task, which needs a new thread. */
+    private void stopThreadsIfDone() {
+        if (scheduler.isClosed() && scheduler.isIdle()) threads.shutdown();
+    }
+
+    private void start(@Nullable Task task) {
+        if (task != null) threads.execute(() -> runFrom(task));
+    }
+
+    /** Runs a task, and then each queued task that gets its core. */
+    private void runFrom(Task first) {
+        for (Task next = first; next != null; ) {
+            Task task = next;
+            task.thread = Thread.currentThread();
+            task.sliceStartNanos = nanoClock.getAsLong();
+            try {
+                ScopedValue.where(CURRENT, new Running(this, task)).run(task.work);
+            } catch (RuntimeException | Error unexpected) {
+                start(finish(task));
+                throw unexpected;
+            }
+            next = finish(task);
+        }
+    }
+
+    private @Nullable Task finish(Task task) {
+        task.endSlice(nanoClock.getAsLong());
+        load.decrementAndGet();
+        Task next = scheduler.finish(task);
+        stopThreadsIfDone();
+        return next;
+    }
+
+    private void endSliceIfDue(Task task, LongSupplier heldBytes) {
+        long now = nanoClock.getAsLong();
+        long sliceNanos = now - task.sliceStartNanos;
+        if (task.isOnCaller) {
+            if (sliceNanos > SHORT_TIME_MAX.toNanos()) throw new NotShortException();
+            return;
+        }
+        if (sliceNanos < TIME_SLICE.toNanos() && task.hasCore) return;
+        if (task.work.isAbandoned()) throw timedOut();
+        task.endSlice(now);
+        if (!isContended() && task.hasCore) return;
+        RequestMemory memory =
+                task.work instanceof Invocation<?> own ? own.memory : RequestMemory.unbounded();
+        long bytes = heldBytes.getAsLong();
+        memory.countHeap(bytes);
+        try {
+            pause(task);
+        } finally {
+            memory.uncountHeap(bytes);
+        }
+    }
+
+    /** Returns when the task has a core. An abandoned task unwinds without one. */
+    private void pause(Task task) {
+        start(scheduler.pause(task));
+        try {
+            while (!task.hasCore) {
+                if (task.work.isAbandoned()) throw timedOut();
+                LockSupport.parkNanos(this, POLL_NANOS);
+            }
+        } finally {
+            task.sliceStartNanos = nanoClock.getAsLong();
+        }
+    }
+
+    private static LynseException timedOut() {
+        return new LynseException(
+                new LynseError.DeadlineExceeded(
+                        "the read timed out: request less work, or increase the timeout"));
+    }
+
+    private static LynseException timedOutWaiting() {
+        return new LynseException(
+                new LynseError.DeadlineExceeded(
+                        "the read timed out while waiting for a thread: retry, or increase the"
+                                + " timeout"));
+    }
+
+    private static RuntimeException unchecked(Throwable failure) {
+        return switch (failure) {
+            case RuntimeException unchecked -> unchecked;
+            case IOException ioFailure ->
+                    new UncheckedIOException("read failed: " + ioFailure.getMessage(), ioFailure);
+            default -> new IllegalStateException("read failed: " + failure, failure);
+        };
+    }
+
+    /** One task of {@link #invokeAll}. All tasks of a call share {@code firstFailure}. */
+    private static final class Invocation<T> implements PooledWork {
+        private final Callable<T> task;
+        private final RequestMemory memory;
+        private final Deadline deadline;
+        private final AtomicReference<@Nullable RuntimeException> firstFailure;
+        private final CompletableFuture<T> result = new CompletableFuture<>();
+
+        Invocation(
+                Callable<T> task,
+                RequestMemory memory,
+                Deadline deadline,
+                AtomicReference<@Nullable RuntimeException> firstFailure) {
+            this.task = task;
+            this.memory = memory;
+            this.deadline = deadline;
+            this.firstFailure = firstFailure;
+        }
+
+        @Override
+        public void run() {
+            try {
+                if (isAbandoned()) throw timedOutWaiting();
+                result.complete(task.call());
+            } catch (Exception | Error thrown) {
+                RuntimeException failure = unchecked(thrown);
+                firstFailure.compareAndSet(null, failure);
+                result.completeExceptionally(failure);
+            }
+        }
+
+        @Override
+        public QueryControl query() {
+            return deadline.control();
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return firstFailure.get() != null || deadline.passed();
+        }
+    }
+
+    /** Work that another task has split off, or that belongs to no query. */
+    private record Subtask(Runnable task, @Nullable Task parent) implements PooledWork {
+        @Override
+        public void run() {
+            task.run();
+        }
+
+        @Override
+        public QueryControl query() {
+            return parent == null ? QueryControl.NONE : parent.account;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return parent != null && parent.work.isAbandoned();
+        }
+
+        @Override
+        public @Nullable Object batchKey() {
+            return parent == null ? null : parent.work.batchKey();
+        }
+    }
+}
