@@ -115,6 +115,15 @@
         <test>SoakRun</test>
       </properties>
     </profile>
+    <!-- mvn -Poverload -Dlynse.minutes=20 verify -->
+    <profile>
+      <id>overload</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <skipITs>true</skipITs>
+        <test>OverloadRun</test>
+      </properties>
+    </profile>
     <!-- mvn -Palerts verify -->
     <profile>
       <id>alerts</id>

@@ -25,6 +25,7 @@ jobs:
           - faults
           - release upgrade
           - soak
+          - overload
     # The container is that of ci.yml. Fault injection also needs network namespaces, mounts and loop devices.
     container:
       image: node:22-bookworm

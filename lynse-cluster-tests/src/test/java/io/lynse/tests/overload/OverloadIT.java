@@ -1,0 +1,40 @@
+package io.lynse.tests.overload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** The short run: a fixed sequence of expensive requests against one node with a heap of 512 MB. */
+class OverloadIT {
+    @Test
+    void aNodeServesASecondKeyBesideExpensiveRequests() throws Exception {
+        var settings =
+                TrialSettings.fromSystemProperties(
+                        /* seed= */ 1,
+                        /* requests= */ 150,
+                        /* minutes= */ 30,
+                        /* connections= */ 12);
+        Path directory = Repository.freshDirectory("overload-one-node");
+        TrialNode node =
+                TrialNode.of(Node.shard("node", FreePorts.find(1).getFirst(), directory))
+                        .configure(
+                                directory,
+                                "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
+                                        + " -Dlynse.warm-up=false");
+        try (Node process = node.process()) {
+            process.start().awaitReady();
+            new TrialData(node).load();
+
+            assertThat(new OverloadTrial(settings, List.of(node)).run())
+                    .as("failures with seed %d", settings.seed())
+                    .isEmpty();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.lynse.tests.overload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.EqualCluster;
+import io.lynse.testkit.process.Node;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+
+/** The long run: expensive requests against three equal nodes with heaps of 512 MB. */
+class OverloadRun {
+    private static final int NODES = 3;
+
+    @Test
+    void aClusterServesASecondKeyBesideExpensiveRequests() throws Exception {
+        var settings =
+                TrialSettings.fromSystemProperties(
+                        System.nanoTime(),
+                        /* requests= */ Integer.MAX_VALUE,
+                        /* minutes= */ 20,
+                        /* connections= */ 24);
+        var cluster =
+                new EqualCluster("overload-cluster", NODES, Integer.getInteger("lynse.groups", 3));
+        var nodes = new ArrayList<TrialNode>();
+        try {
+            for (Node node : cluster.nodes())
+                nodes.add(
+                        TrialNode.of(node).configure(cluster.directory(), "-Dlynse.warm-up=false"));
+            for (TrialNode node : nodes) node.process().start();
+            for (TrialNode node : nodes) node.process().awaitReady();
+            awaitHealthy(nodes.getFirst());
+            new TrialData(nodes.getFirst()).load();
+            awaitHealthy(nodes.getFirst());
+
+            assertThat(new OverloadTrial(settings, nodes).run())
+                    .as("failures with seed %d", settings.seed())
+                    .isEmpty();
+        } finally {
+            for (TrialNode node : nodes) node.process().close();
+        }
+    }
+
+    private static void awaitHealthy(TrialNode node) {
+        await().atMost(Duration.ofMinutes(4))
+                .pollInterval(Duration.ofMillis(250))
+                .until(
+                        () -> node.admin().get("/api/v1/cluster/status").json().path("data"),
+                        status -> EqualCluster.isHealthy(status, NODES));
+    }
+}
