@@ -41,6 +41,11 @@ public final class Caller {
         return CURRENT.get().grant.scope();
     }
 
+    /** Returns the means to act as the current caller on another thread, during the request. */
+    public static ScopedValue.Carrier binding() {
+        return ScopedValue.where(CURRENT, CURRENT.get());
+    }
+
     /** Returns the header with which to forward the caller's request to the leader. */
     public static String forwardedAuthorization(String authorization) {
         return scope().isLimited() ? ForwardedKey.wrap(scope(), authorization) : authorization;

@@ -1,5 +1,7 @@
 package io.lynse.http.codec;
 
+import io.lynse.query.budget.QueryWork;
+
 import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
@@ -69,8 +71,12 @@ abstract class ResponseBuffer {
         response.getOutputStream().write(bytes, 0, size);
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not time-sliced
     private void send(OutputStream to) {
         sent = true;
+        // A slow client must not hold the core of a query, and a fast one must not hold a carrier.
+        QueryWork.releaseCore();
+        if (Thread.currentThread().isVirtual()) Thread.yield();
         try {
             to.write(bytes, 0, size);
         } catch (IOException disconnected) {

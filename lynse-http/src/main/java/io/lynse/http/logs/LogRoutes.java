@@ -10,6 +10,7 @@ import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.RoutePath;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;
+import io.lynse.http.scope.CallerLookupTables;
 import io.lynse.http.scope.ScopedLookupTables;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.MemoryPlan;
@@ -56,7 +57,10 @@ public class LogRoutes {
             @Qualifier("unscopedLogQueries") DistributedQueries all, RouteContext context) {
         return all.scoped(
                 () -> Caller.scope().names(KeyScope.Kind.STREAM),
-                tables -> new ScopedLookupTables(tables, context.auditing()));
+                tables ->
+                        new CallerLookupTables(
+                                new ScopedLookupTables(tables, context.auditing()),
+                                Caller.binding()));
     }
 
     @Bean

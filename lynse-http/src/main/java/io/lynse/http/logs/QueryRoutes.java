@@ -34,6 +34,9 @@ final class QueryRoutes {
     private static final int LIMIT_DEFAULT = 1_000;
     private static final int LIMIT_MAX = 50_000;
 
+    /** An empty cell takes no memory, but it takes time and bytes to send. */
+    private static final long CELLS_MAX = 10_000_000;
+
     /** No result has this many rows. The cap keeps the sum of offset and limit within a long. */
     private static final long OFFSET_MAX = Long.MAX_VALUE / 2;
 
@@ -65,9 +68,19 @@ final class QueryRoutes {
                         BodyFilter.memory(request),
                         "Lower the limit, select fewer fields, or use /api/v1/query/stream.");
         QueryOutcome outcome = run(request, parameters, query, offset, limit, buffer);
+        requireFewCells(buffer.rows().size(), outcome.columns().size());
         Map<String, Object> meta = meta(outcome, start);
         meta.put("query_id", newQueryId());
         LogEnvelope.send(response, data(outcome, buffer.rows(), offset), meta);
+    }
+
+    private static void requireFewCells(long rows, long columns) {
+        if (rows * columns <= CELLS_MAX) return;
+        throw new QueryException(
+                QueryException.Code.QUERY_TOO_LARGE,
+                "The response would have %d rows of %d columns. The limit is %d cells."
+                        .formatted(rows, columns, CELLS_MAX),
+                "Lower the limit, select fewer columns, or use /api/v1/query/stream.");
     }
 
     private static String newQueryId() {
@@ -202,33 +215,49 @@ final class QueryRoutes {
         }
         LogQuery query = parameters.query();
         response.setContentType("application/x-ndjson");
-        var lines = new RowLines(new JsonOut(4096, response.getOutputStream()));
+        var lines = new RowLines(new BackgroundOutput(response.getOutputStream()));
         try {
             QueryOutcome outcome = run(request, parameters, query, 0, Long.MAX_VALUE, lines);
             Map<String, Object> meta = meta(outcome, start);
             meta.put("total", outcome.total());
             lines.out.object(Map.of("__meta", meta));
         } catch (IncompleteRequestException disconnected) {
+            lines.drain();
             return;
         } catch (RuntimeException failure) {
             if (!lines.started) throw failure;
+            if (!lines.drain()) return;
             LogErrors.describe(request, response, failure)
                     .writeTo(lines.out.raw("{\"__error\":"))
                     .raw("}");
         }
-        lines.out.raw("\n").finish(response);
+        lines.out.raw("\n");
+        if (lines.drain()) lines.out.finish(response);
     }
 
     private static final class RowLines implements RowSink {
+        final BackgroundOutput blocks;
         final JsonOut out;
         boolean started;
 
-        RowLines(JsonOut out) {
-            this.out = out;
+        RowLines(BackgroundOutput blocks) {
+            this.blocks = blocks;
+            out = new JsonOut(4096, blocks);
+        }
+
+        /** Returns false if the client has disconnected. */
+        boolean drain() {
+            try {
+                blocks.drain();
+                return true;
+            } catch (IncompleteRequestException disconnected) {
+                return false;
+            }
         }
 
         @Override
         public void accept(Map<String, Object> row) {
+            blocks.awaitReady();
             started = true;
             out.object(row).raw("\n");
         }
@@ -240,6 +269,7 @@ final class QueryRoutes {
         try {
             queries.validate(text);
         } catch (QueryException invalid) {
+            if (!invalid.isCausedByText()) throw invalid;
             var error = new LinkedHashMap<String, String>();
             error.put("message", String.valueOf(invalid.getMessage()));
             String suggestion = invalid.suggestion();

@@ -9,19 +9,24 @@ import io.lynse.query.api.RowSink;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Collects the rows of one response, and charges them to the request's memory. */
 public final class RowBuffer implements RowSink {
 
-    // Approximate heap sizes. Field names are shared between rows and are not counted.
+    // Approximate heap sizes.
     private static final int ROW_BYTES = 128;
     private static final int VALUE_BYTES = 72;
+    private static final int NAME_BYTES = 96;
 
     private final RequestMemory memory;
     private final String suggestion;
     private final List<Map<String, Object>> rows = new ArrayList<>();
+
+    /** The latest string of each field name. Rows that share a string are charged for it once. */
+    private final Map<String, String> names = new HashMap<>();
 
     /**
      * Creates an empty buffer.
@@ -34,9 +39,13 @@ public final class RowBuffer implements RowSink {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // an equal string is another object on the heap
     public void accept(Map<String, Object> row) {
         long bytes = ROW_BYTES;
         for (Object value : row.values()) bytes += heapBytes(value);
+        for (String name : row.keySet()) {
+            if (names.put(name, name) != name) bytes += NAME_BYTES + 2L * name.length();
+        }
         try {
             memory.countHeap(bytes);
         } catch (LynseException exhausted) {

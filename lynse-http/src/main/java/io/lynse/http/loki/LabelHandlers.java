@@ -96,7 +96,7 @@ final class LabelHandlers {
         var streams = new LinkedHashSet<Map<String, String>>();
         for (String selector : selectors) {
             distinct(request, selector, LogQl.STREAM)
-                    .forEach(row -> streams.add(LokiQueries.streamOf(row)));
+                    .forEach(row -> streams.add(LokiQueries.streamOf(request, row)));
             checkSize(streams);
         }
         LokiResponses.sendData(response, streams);
@@ -110,7 +110,7 @@ final class LabelHandlers {
         LokiRequest request = LokiRequest.of(http);
         var valuesByName = new TreeMap<String, Set<String>>();
         for (Map<String, Object> row : distinct(request, selector(request), LogQl.STREAM)) {
-            LokiQueries.streamOf(row)
+            LokiQueries.streamOf(request, row)
                     .forEach(
                             (name, value) ->
                                     valuesByName

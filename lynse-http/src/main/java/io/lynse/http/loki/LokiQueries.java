@@ -80,7 +80,8 @@ final class LokiQueries {
         MetricResult result = gate.runQueued(query);
         gate.countScanned(result.scanned());
         for (Series series : result.series())
-            request.memory().countHeap((long) POINT_BYTES * series.size());
+            request.memory()
+                    .countHeap((long) POINT_BYTES * series.size() + heapBytes(series.labels()));
         return result;
     }
 
@@ -126,9 +127,11 @@ final class LokiQueries {
         return row.get(column) instanceof Number number ? number.longValue() : 0;
     }
 
-    /** Returns the labels in the column {@link LogQl#STREAM}. */
-    static Map<String, String> streamOf(Map<String, Object> row) {
-        return LogQl.streamLabels(row);
+    /** Returns the labels in the column {@link LogQl#STREAM}, and charges them to the request. */
+    static Map<String, String> streamOf(LokiRequest request, Map<String, Object> row) {
+        Map<String, String> labels = LogQl.streamLabels(row);
+        request.memory().countHeap(heapBytes(labels));
+        return labels;
     }
 
     /** Returns a label's name as a field name of a native command. */
@@ -140,10 +143,15 @@ final class LokiQueries {
 
     static long heapBytes(LogEntry entry) {
         long bytes = ENTRY_BYTES + 2L * entry.line().length();
-        for (var labels :
-                List.of(entry.stream(), entry.metadata(), entry.parsed(), entry.fields())) {
-            for (String value : labels.values()) bytes += LABEL_BYTES + 2L * value.length();
-        }
+        for (var labels : List.of(entry.stream(), entry.metadata(), entry.parsed(), entry.fields()))
+            bytes += heapBytes(labels);
+        return bytes;
+    }
+
+    static long heapBytes(Map<String, String> labels) {
+        long bytes = 0;
+        for (Map.Entry<String, String> label : labels.entrySet())
+            bytes += LABEL_BYTES + 2L * (label.getKey().length() + label.getValue().length());
         return bytes;
     }
 }

@@ -136,7 +136,7 @@ final class VolumeHandlers {
                 queries.aggregate(
                         request, range, request.query(), columns, commands(keys, stepSeconds))) {
             Map<String, String> labels =
-                    named.isEmpty() ? LokiQueries.streamOf(row) : labelsOf(row, keys);
+                    named.isEmpty() ? LokiQueries.streamOf(request, row) : labelsOf(row, keys);
             if (!labels.keySet().containsAll(targets)) continue;
             List<Map<String, String>> groups =
                     byName

@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -93,6 +94,35 @@ class LogReadRoutesIT {
         assertThat(meta.propertyNames()).containsExactly("took_ms", "scanned", "query_id");
         assertThat(meta.get("query_id").asString()).matches("qry_[0-9a-f]{16}");
         assertThat(server.get("/query?q=from+main&offset=3").get("has_more").asBoolean()).isFalse();
+    }
+
+    @Test
+    void aTableWithTooManyCellsIsRefusedButCanBeStreamed() {
+        String table = "| makeresults count=20000 | streamstats count as n | xyseries n n n";
+
+        HttpResponse<byte[]> refused = query("{\"q\":\"" + table + "\",\"limit\":20000}");
+        HttpResponse<byte[]> streamed =
+                server.http.json("/api/v1/query/stream", "{\"q\":\"" + table + "\"}");
+
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(TestServer.body(refused).at("/error/code").asString())
+                .isEqualTo("QUERY_TOO_LARGE");
+        assertThat(new String(streamed.body(), StandardCharsets.UTF_8).lines())
+                .hasSize(20_001)
+                .contains("{\"n\":20000,\"20000\":20000}");
+    }
+
+    @Test
+    void aRowOfManyLargeValuesIsRefused() {
+        var text = new StringBuilder("| makeresults");
+        for (int i = 0; i < 99; i++)
+            text.append(" | eval a").append(i).append("=mvrange(0,500000)");
+
+        HttpResponse<byte[]> response = query("{\"q\":\"" + text + "\"}");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(TestServer.body(response).at("/error/code").asString())
+                .isEqualTo("QUERY_MEMORY_EXCEEDED");
     }
 
     @Test

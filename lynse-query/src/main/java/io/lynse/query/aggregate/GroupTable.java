@@ -1,6 +1,7 @@
 package io.lynse.query.aggregate;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.expression.Row;
@@ -208,9 +209,11 @@ public final class GroupTable {
             return;
         }
         sorted.sort(byKeys(aggregation.keys().size()));
+        long mark = QueryWork.mark();
         for (int i = 0; i < sorted.size(); i++) {
             budget.checkDeadline(i);
             if (!consumer.test(resultRow(sorted.get(i)))) return;
+            QueryWork.releaseTo(mark);
         }
     }
 
@@ -246,7 +249,9 @@ public final class GroupTable {
     /** Returns the value of the only aggregate, or the number of rows if there are several. */
     private double score(GroupState group) {
         if (aggregation.calls().size() > 1) return (double) group.rows;
+        long mark = QueryWork.mark();
         Number value = Values.number(resultRow(group).get(aggregation.calls().getFirst().name()));
+        QueryWork.releaseTo(mark);
         return value == null ? 0 : value.doubleValue() + 0.0;
     }
 
@@ -255,6 +260,7 @@ public final class GroupTable {
     }
 
     private Map<String, Object> resultRow(GroupState group) {
+        QueryWork.count((long) QueryWork.ITEM_STEPS * aggregation.calls().size());
         var row = new LinkedHashMap<String, Object>();
         for (int i = 0; i < group.keyValues.size(); i++) {
             Object value = group.keyValues.get(i);
@@ -268,7 +274,11 @@ public final class GroupTable {
                     input == Aggregation.ROW_COUNT
                             ? Long.valueOf(group.rows)
                             : group.accumulators[input].result(call);
+            // The accumulators have already reserved the memory of the elements.
+            if (value instanceof List<?> list)
+                QueryWork.allocate((long) Integer.BYTES * list.size());
             if (value instanceof Map<?, ?> columns) {
+                QueryWork.allocate((long) ACCUMULATOR_BYTES * columns.size());
                 columns.forEach(
                         (name, result) ->
                                 FieldsAccumulator.putOnce(matched, (String) name, result));

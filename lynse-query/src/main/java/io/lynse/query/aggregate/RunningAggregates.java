@@ -2,6 +2,7 @@ package io.lynse.query.aggregate;
 
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.CompiledExpression;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
@@ -32,6 +33,7 @@ public final class RunningAggregates {
     private static final int GROUP_BYTES = 240;
     private static final int STATE_BYTES = 256;
     private static final int ENTRY_BYTES = 96;
+    private static final int KEY_BYTES = 56;
 
     /**
      * The rows that the aggregates cover.
@@ -76,6 +78,7 @@ public final class RunningAggregates {
         @Nullable Object result(int call) {
             if (results == null) {
                 results = new Object[states.length];
+                QueryWork.count((long) QueryWork.ITEM_STEPS * states.length);
                 for (int i = 0; i < states.length; i++) {
                     results[i] = states[i].result();
                     // The states have already reserved the memory of the elements.
@@ -126,9 +129,15 @@ public final class RunningAggregates {
         List<List<Object>> keys = List.of(List.of());
         for (String field : by) {
             var elements = new LinkedHashSet<Object>();
-            for (Object element : Multivalues.elements(row.get(field)))
-                elements.add(Values.groupKey(element));
+            for (Object element : Multivalues.elements(row.get(field))) {
+                if (elements.add(Values.groupKey(element))) QueryWork.allocate(ENTRY_BYTES);
+            }
             Multivalues.requireWithinLimit((long) keys.size() * elements.size());
+            QueryWork.allocate(
+                    (long) keys.size()
+                            * elements.size()
+                            * (KEY_BYTES
+                                    + Long.BYTES * (keys.isEmpty() ? 0 : keys.getFirst().size())));
             var longer = new ArrayList<List<Object>>(keys.size() * elements.size());
             for (List<Object> key : keys) {
                 for (Object element : elements) {
@@ -224,6 +233,7 @@ public final class RunningAggregates {
             all.addAll(Multivalues.elements(groups.getOrDefault(key, empty).result(call)));
             Multivalues.requireWithinLimit(all.size());
         }
+        QueryWork.allocate((long) Long.BYTES * all.size());
         return Multivalues.of(all);
     }
 

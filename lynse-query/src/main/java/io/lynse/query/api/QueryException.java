@@ -25,6 +25,15 @@ public final class QueryException extends RuntimeException {
         this.suggestion = suggestion;
     }
 
+    /** Returns whether the same request would fail again, whatever the state of the node. */
+    public boolean isCausedByText() {
+        return switch (code) {
+            case INVALID_QUERY, QUERY_TOO_LARGE, UNSUPPORTED_COMMAND, QUERY_MEMORY_EXCEEDED -> true;
+            case TOO_MANY_REQUESTS, SHARDS_UNAVAILABLE, EMBEDDINGS_UNAVAILABLE, QUERY_TIMEOUT ->
+                    false;
+        };
+    }
+
     public Code code() {
         return code;
     }

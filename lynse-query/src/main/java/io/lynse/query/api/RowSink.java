@@ -3,8 +3,8 @@ package io.lynse.query.api;
 import java.util.Map;
 
 /**
- * Receives the rows of a result, on the thread that runs the query. An exception from a sink ends
- * the query.
+ * Receives the rows of a result, on a query thread, which does not have the caller's scoped values.
+ * A {@link TailSession} uses the calling thread instead. An exception from a sink ends the query.
  */
 public interface RowSink {
     /**

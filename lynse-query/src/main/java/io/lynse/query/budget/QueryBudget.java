@@ -1,14 +1,21 @@
 package io.lynse.query.budget;
 
+import com.google.re2j.Pattern;
+
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.query.api.QueryException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The memory and the time that one query may use on one node. Thread-safe. */
 public final class QueryBudget implements AutoCloseable {
@@ -17,6 +24,13 @@ public final class QueryBudget implements AutoCloseable {
     private final MemoryBudget memory;
     private final MemoryBudget.Share share;
     private final Deadline deadline;
+    private final QueryControl.Registration tracking;
+    private final AtomicInteger subsearchThreads = new AtomicInteger();
+    private volatile boolean cancelled;
+
+    // The state of Regexes.
+    final Map<String, Pattern> patterns = new ConcurrentHashMap<>();
+    final AtomicLong patternBytes = new AtomicLong();
 
     /**
      * @param memory the budget that all queries share
@@ -25,6 +39,7 @@ public final class QueryBudget implements AutoCloseable {
         this.memory = memory;
         this.share = memory.share();
         this.deadline = deadline;
+        tracking = deadline.control().track(share);
     }
 
     /** Estimates the heap size of a value, or of a map or list of values. */
@@ -35,6 +50,7 @@ public final class QueryBudget implements AutoCloseable {
             case List<?> list -> {
                 long bytes = OBJECT_BYTES;
                 for (Object element : list) bytes += Long.BYTES + sizeOf(element);
+                QueryWork.count(4L * list.size());
                 yield bytes;
             }
             case Map<?, ?> map -> {
@@ -95,20 +111,30 @@ public final class QueryBudget implements AutoCloseable {
         return deadline;
     }
 
-    /** Throws QUERY_TIMEOUT if the deadline has passed. */
+    /** Returns the number of threads that run subsearches of this query, for its limit. */
+    public AtomicInteger subsearchThreads() {
+        return subsearchThreads;
+    }
+
+    /** Ends the query, also if its deadline has no control. */
+    void cancel(LynseError reason) {
+        cancelled = true;
+        deadline.control().cancel(reason);
+    }
+
+    /** Throws QUERY_TIMEOUT if the deadline has passed, or if the query was cancelled. */
     public void checkDeadline() {
+        if (cancelled) throw cancelled();
         if (deadline.passed()) throw timeout();
     }
 
     /**
-     * Checks the deadline in one of 256 iterations of a loop, because reading the clock is slow. A
-     * virtual thread also yields now and then, or a long merge would block other requests.
+     * Counts one iteration of a loop as {@link QueryWork}. Checks the deadline in one of 256
+     * iterations, because reading the clock is slow.
      */
-    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not time-sliced
     public void checkDeadline(long iteration) {
-        if ((iteration & 0xff) != 0xff) return;
-        checkDeadline();
-        if ((iteration & 0xf00) == 0xf00 && Thread.currentThread().isVirtual()) Thread.yield();
+        QueryWork.count(QueryWork.ITEM_STEPS);
+        if ((iteration & 0xff) == 0xff) checkDeadline();
     }
 
     public static QueryException timeout() {
@@ -127,5 +153,6 @@ public final class QueryBudget implements AutoCloseable {
     @Override
     public void close() {
         share.close();
+        tracking.close();
     }
 }

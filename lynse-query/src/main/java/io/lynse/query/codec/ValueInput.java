@@ -1,5 +1,6 @@
 package io.lynse.query.codec;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.wire.Varints;
 
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,9 @@ public final class ValueInput {
     private final byte[] bytes;
     private int position;
 
+    /** The rows of a message share the strings of their field names. */
+    private final Map<String, String> names = new HashMap<>();
+
     public ValueInput(byte[] bytes) {
         this.bytes = bytes;
     }
@@ -28,6 +33,11 @@ public final class ValueInput {
     /** Returns the size of the whole message. */
     public int length() {
         return bytes.length;
+    }
+
+    /** Returns the number of bytes that were read. */
+    public int position() {
+        return position;
     }
 
     public byte readByte() {
@@ -83,11 +93,13 @@ public final class ValueInput {
 
     public String readString() {
         int length = readCount();
+        QueryWork.count(length);
         position += length;
         return new String(bytes, position - length, length, StandardCharsets.UTF_8);
     }
 
     public @Nullable Object readNullableValue() {
+        QueryWork.count(16);
         return switch (readByte()) {
             case ValueOutput.NULL -> null;
             case ValueOutput.STRING -> readString();
@@ -116,7 +128,8 @@ public final class ValueInput {
     public Map<String, Object> readRow() {
         int count = readCount();
         Map<String, Object> row = LinkedHashMap.newLinkedHashMap(count);
-        for (int i = 0; i < count; i++) row.put(readString(), readValue());
+        for (int i = 0; i < count; i++)
+            row.put(names.computeIfAbsent(readString(), name -> name), readValue());
         return row;
     }
 

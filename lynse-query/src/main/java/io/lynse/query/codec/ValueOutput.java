@@ -1,6 +1,7 @@
 package io.lynse.query.codec;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.wire.Varints;
 
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,25 @@ public final class ValueOutput {
     private int fullBlocksSize;
     private byte[] bytes = new byte[256];
     private int size;
+
+    private final boolean chargesBlocks;
+
+    /** Creates an output whose memory the caller has reserved. */
+    public ValueOutput() {
+        this(false);
+    }
+
+    private ValueOutput(boolean chargesBlocks) {
+        this.chargesBlocks = chargesBlocks;
+    }
+
+    /**
+     * Creates an output that charges its memory to the current row. A row can refer to one value
+     * many times, so its encoding can be much larger than the row.
+     */
+    public static ValueOutput forRows() {
+        return new ValueOutput(true);
+    }
 
     public ValueOutput writeByte(int value) {
         reserve(1);
@@ -125,6 +145,7 @@ public final class ValueOutput {
         ByteBuffer target = ByteBuffer.wrap(message);
         for (ByteBuffer block : fullBlocks) target.put(block);
         target.put(bytes, 0, size);
+        if (!fullBlocks.isEmpty()) bytes = new byte[256];
         fullBlocks.clear();
         fullBlocksSize = 0;
         size = 0;
@@ -132,6 +153,7 @@ public final class ValueOutput {
     }
 
     private void reserve(int more) {
+        QueryWork.count(more);
         if (more <= bytes.length - size) return;
         if (more > BYTES_MAX - fullBlocksSize - size)
             throw QueryBudget.exceeded((BYTES_MAX >> 20) + " MiB for the result of one shard");
@@ -139,6 +161,8 @@ public final class ValueOutput {
             bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, size + more, BLOCK_BYTES));
             return;
         }
+        // The message is a second copy of the blocks.
+        if (chargesBlocks) QueryWork.requireRoom(2L * (fullBlocksSize + size + more));
         fullBlocks.add(ByteBuffer.wrap(bytes, 0, size));
         fullBlocksSize += size;
         size = 0;

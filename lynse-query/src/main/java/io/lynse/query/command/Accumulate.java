@@ -40,7 +40,7 @@ record Accumulate(String field, String target) implements Stage {
                         List.of(),
                         RunningAggregates.Window.UNBOUNDED,
                         new CommandMemory(context.budget(), "accum", "Remove other commands."));
-        var row = new Row();
+        Row row = context.newRow();
         return RowOperator.of(
                 fields -> {
                     if (Values.number(row.reset(fields).get(field)) != null) {

@@ -4,10 +4,12 @@ import io.lynse.model.text.Embedder;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.expression.Row;
 import io.lynse.query.lookup.LookupSession;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.StageScope;
 import io.lynse.query.syntax.Arguments;
 import io.lynse.query.syntax.Subquery;
 
@@ -87,7 +89,7 @@ record AppendPipe(List<Stage> stages) implements Stage {
         Supplier<@Nullable List<String>> addedColumns = columns;
         RowOperator inner = RowOperator.of(row -> added.add(row) >= 0, () -> {});
         for (int i = stages.size() - 1; i >= 0; i--)
-            inner = stages.get(i).operator(contexts.get(i), inner);
+            inner = contexts.get(i).scope.around(stages.get(i).operator(contexts.get(i), inner));
         RowOperator first = inner;
         var copies = new RowGate(row -> first.accept(new LinkedHashMap<>(row)));
         var output = new RowGate(next::accept);
@@ -112,6 +114,7 @@ record AppendPipe(List<Stage> stages) implements Stage {
     private static final class InnerContext implements StageContext {
         private final StageContext outer;
         private final Stage stage;
+        private final StageScope scope = new StageScope();
         private final Supplier<@Nullable List<String>> input;
         private @Nullable List<String> declared;
 
@@ -131,6 +134,11 @@ record AppendPipe(List<Stage> stages) implements Stage {
         @Override
         public QueryBudget budget() {
             return outer.budget();
+        }
+
+        @Override
+        public Row newRow() {
+            return scope.newRow();
         }
 
         @Override

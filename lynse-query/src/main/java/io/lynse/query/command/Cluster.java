@@ -92,7 +92,9 @@ record Cluster(
 
     @Override
     public RowOperator operator(StageContext context, RowOperator next) {
-        return keepsAll ? labelAll(context.budget(), next) : labelExamples(context.budget(), next);
+        return keepsAll
+                ? labelAll(context.budget(), context.newRow(), next)
+                : labelExamples(context.budget(), next);
     }
 
     private RowOperator labelExamples(QueryBudget budget, RowOperator next) {
@@ -111,10 +113,10 @@ record Cluster(
                 });
     }
 
-    private RowOperator labelAll(QueryBudget budget, RowOperator next) {
+    private RowOperator labelAll(QueryBudget budget, Row row, RowOperator next) {
         var rows = new ArrayList<MaskedRow>();
         var counts = new HashMap<String, Long>();
-        var row = new Row();
+
         return RowOperator.of(
                 fields -> {
                     String text = MaskCounts.text(row.reset(fields), field);

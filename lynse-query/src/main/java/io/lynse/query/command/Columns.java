@@ -1,6 +1,7 @@
 package io.lynse.query.command;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 import io.lynse.query.expression.WildcardPattern;
@@ -20,6 +21,7 @@ final class Columns {
     private Columns() {}
 
     static List<String> union(Collection<String> first, Collection<String> second) {
+        QueryWork.count((long) QueryWork.ITEM_STEPS * (first.size() + second.size()));
         return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 

@@ -73,6 +73,10 @@ public record Dedup(
                 : List.of();
     }
 
+    private static long keyBytes(Object key) {
+        return MAP_ENTRY_BYTES + QueryBudget.sizeOf(key);
+    }
+
     @Override
     public Collection<String> reads() {
         return fields;
@@ -81,16 +85,18 @@ public record Dedup(
     @Override
     public RowOperator operator(StageContext context, RowOperator next) {
         var seen = new HashMap<Object, Integer>();
-        var row = new Row();
+        Row row = context.newRow();
         return RowOperator.of(
                 values -> {
                     List<@Nullable Object> key = GroupValues.key(row.reset(values), fields);
                     if (nulls != Nulls.COMPARE && key.contains(null))
                         return (nulls == Nulls.DROP && !keepsEvents) || next.accept(values);
                     int kept = seen.getOrDefault(key, 0);
-                    if (kept == 0 && consecutive) seen.clear();
-                    else if (kept == 0)
-                        context.budget().reserve(MAP_ENTRY_BYTES + QueryBudget.sizeOf(key));
+                    if (kept == 0 && consecutive) {
+                        for (Object old : seen.keySet()) context.budget().release(keyBytes(old));
+                        seen.clear();
+                    }
+                    if (kept == 0) context.budget().reserve(keyBytes(key));
                     if (kept < count) {
                         seen.put(key, kept + 1);
                         return next.accept(values);

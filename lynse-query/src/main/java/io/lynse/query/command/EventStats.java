@@ -61,7 +61,7 @@ record EventStats(List<AggregateCall> aggregates, List<String> by) implements St
         var rows = new RowBuffer(memory);
         var groups =
                 new RunningAggregates(aggregates, by, RunningAggregates.Window.UNBOUNDED, memory);
-        var row = new Row();
+        Row row = context.newRow();
         return RowOperator.of(
                 fields -> {
                     groups.add(row.reset(fields), groups.keysOf(row));

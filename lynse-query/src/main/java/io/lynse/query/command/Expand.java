@@ -1,5 +1,6 @@
 package io.lynse.query.command;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
 import io.lynse.query.format.JsonStructure;
@@ -60,7 +61,7 @@ record Expand(List<String> fields, List<String> targets, int rowsMax) implements
 
     @Override
     public RowOperator operator(StageContext context, RowOperator next) {
-        var row = new Row();
+        Row row = context.newRow();
         var produced = new AtomicLong();
         return RowOperator.of(
                 input -> {
@@ -71,7 +72,9 @@ record Expand(List<String> fields, List<String> targets, int rowsMax) implements
                     if (count == 0
                             || columns.stream().anyMatch(column -> column.values.size() != count))
                         return next.accept(input);
+                    long mark = QueryWork.mark();
                     for (int i = 0; i < Math.min(count, rowsMax); i++) {
+                        QueryWork.releaseTo(mark);
                         context.budget().checkDeadline(produced.getAndIncrement());
                         row.reset(input);
                         for (int field = 0; field < fields.size(); field++)

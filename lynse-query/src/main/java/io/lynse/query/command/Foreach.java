@@ -2,6 +2,7 @@ package io.lynse.query.command;
 
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CommandMemory;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Row;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.RowStage;
@@ -32,6 +33,7 @@ record Foreach(
         List<FieldPattern> fields, String template, Word position, QueryEnvironment environment)
         implements Stage {
     private static final int FIELDS_MAX = 1_000;
+    private static final int PARSED_BYTES_PER_CHAR = 16;
     private static final int EXPANDED_CHARS_MAX = 1 << 20;
     private static final Pattern PLACEHOLDER =
             Pattern.compile("<<(FIELD|MATCHSTR|MATCHSEG[123])>>");
@@ -83,6 +85,7 @@ record Foreach(
                 throw position.tooLarge(
                         "foreach expands to more than " + EXPANDED_CHARS_MAX + " characters",
                         "Use fewer fields.");
+            QueryWork.allocate((long) PARSED_BYTES_PER_CHAR * (template.length() + name.length()));
             stages.addAll(stagesFor(name));
         }
         return stages;

@@ -71,7 +71,7 @@ public record Head(int count) implements Stage {
         @Override
         public RowOperator operator(StageContext context, RowOperator next) {
             CompiledExpression test = CompiledExpression.of(condition);
-            var row = new Row();
+            Row row = context.newRow();
             var ended = new AtomicBoolean();
             return RowOperator.of(
                     fields -> {

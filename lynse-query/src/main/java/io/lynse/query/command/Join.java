@@ -4,6 +4,7 @@ import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
@@ -51,6 +52,7 @@ record Join(
      */
     record Side(List<String> keys, String prefix) {
         List<String> prefixed(List<String> names) {
+            QueryWork.requireRoom(names.size() * QueryBudget.sizeOf(prefix));
             return names.stream().map(name -> prefix + name).toList();
         }
     }
@@ -167,13 +169,14 @@ record Join(
         private final RowBuffer leftRows;
 
         private final Map<List<Object>, List<Integer>> matches = new HashMap<>();
-        private final Row row = new Row();
+        private final Row row;
         private boolean hasRightRows;
 
         Operator(Join join, StageContext context, RowOperator next) {
             this.join = join;
             this.context = context;
             this.next = next;
+            row = context.newRow();
             memory =
                     new CommandMemory(
                             context.budget(),
@@ -253,8 +256,10 @@ record Join(
             List<Integer> indexes = matches.get(key(fields, keyFields));
             if (indexes == null)
                 return !join.keepsUnmatched || next.accept(combine(fields, Map.of()));
+            long mark = QueryWork.mark();
             for (int index : indexes) {
                 if (!next.accept(combine(fields, rightRows.get(index)))) return false;
+                QueryWork.releaseTo(mark);
             }
             return true;
         }
@@ -262,6 +267,9 @@ record Join(
         private Map<String, Object> combine(Map<String, Object> left, Map<String, Object> right) {
             var combined = new LinkedHashMap<String, Object>();
             if (!join.left.prefix.isEmpty()) {
+                QueryWork.allocate(
+                        left.size() * QueryBudget.sizeOf(join.left.prefix)
+                                + right.size() * QueryBudget.sizeOf(join.right.prefix));
                 left.forEach((name, value) -> combined.put(join.left.prefix + name, value));
                 right.forEach((name, value) -> combined.put(join.right.prefix + name, value));
                 return combined;
@@ -299,7 +307,9 @@ record Join(
                         "The two sides of join have no field in common.",
                         "Give the key the same name on both sides, with rename.");
             }
+            long mark = QueryWork.mark();
             for (int i = 0; i < rightRows.size(); i++) {
+                QueryWork.releaseTo(mark);
                 List<Integer> indexes = listWithRoom(rightRows.get(i), common);
                 if (indexes != null) indexes.add(i);
             }

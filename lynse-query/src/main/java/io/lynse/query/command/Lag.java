@@ -2,6 +2,7 @@ package io.lynse.query.command;
 
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Arithmetic;
 import io.lynse.query.expression.Row;
 import io.lynse.query.stage.RowOperator;
@@ -60,6 +61,7 @@ record Lag(String field, int nearest, List<String> targets, boolean subtracts) i
         }
         if (!alias.isEmpty() && farthest > nearest)
             throw position.invalid("a range sets several fields", "Remove 'as' and the name.");
+        QueryWork.allocate((farthest - nearest + 1L) * QueryBudget.sizeOf(field));
         List<String> targets =
                 IntStream.rangeClosed(nearest, farthest)
                         .mapToObj(distance -> alias.isEmpty() ? field + "_p" + distance : alias)
@@ -95,6 +97,7 @@ record Lag(String field, int nearest, List<String> targets, boolean subtracts) i
                         memory.checkDeadline();
                         long from = position - nearest - i;
                         Object earlier = from < 0 ? null : recent.get((int) (from % capacity));
+                        QueryWork.allocate(SLOT_BYTES + QueryBudget.sizeOf(earlier));
                         Columns.set(fields, targets.get(i), result(value, earlier));
                     }
                     memory.reserve(SLOT_BYTES + QueryBudget.sizeOf(value));

@@ -129,13 +129,14 @@ record Lookup(String table, List<Mapping> keys, List<Mapping> outputs, Mode mode
         private final List<Mapping> outputs;
         private final List<Integer> outputColumns;
         private final CommandMemory memory;
-        private final Row row = new Row();
+        private final Row row;
         private boolean started;
 
         Operator(Lookup lookup, StageContext context, RowOperator next) {
             this.lookup = lookup;
             this.context = context;
             this.next = next;
+            row = context.newRow();
             LookupSession session = context.lookups();
             List<String> keyColumns = lookup.keys.stream().map(Mapping::column).toList();
             outputs =

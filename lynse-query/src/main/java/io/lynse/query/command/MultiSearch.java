@@ -59,7 +59,11 @@ record MultiSearch(Datasets datasets) implements SourceStage {
         var cursors = new ArrayList<RowCursor>();
         try {
             for (Subquery subquery : datasets.subqueries())
-                cursors.add(new RowCursor(rows -> datasets.run(subquery, context, rows), memory));
+                cursors.add(
+                        new RowCursor(
+                                rows -> datasets.run(subquery, context, rows),
+                                context.budget(),
+                                memory));
             for (RowCursor cursor = earliest(cursors);
                     cursor != null && consumer.test(cursor.take());
                     cursor = earliest(cursors)) memory.checkDeadline();

@@ -5,9 +5,9 @@ import com.google.re2j.Pattern;
 
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.expression.MultivalueFields;
 import io.lynse.query.expression.Multivalues;
-import io.lynse.query.expression.RepeatedMatch;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.stage.RowOperator;
@@ -72,7 +72,7 @@ final class MultivalueCommands {
         for (Object element : Multivalues.elements(value)) {
             String text = Values.text(element);
             int start = 0;
-            for (Matcher match = RepeatedMatch.matcher(pattern, text);
+            for (Matcher match = Regexes.repeatedMatcher(pattern, text);
                     match.find();
                     start = match.end())
                 add.accept(matchesTokens ? match.group(1) : text.substring(start, match.start()));
@@ -141,7 +141,7 @@ final class MultivalueCommands {
                             "mvcombine",
                             "Keep fewer fields with table, or use stats list().");
             var groups = new LinkedHashMap<Map<String, @Nullable Object>, Group>();
-            var row = new Row();
+            Row row = context.newRow();
             return RowOperator.of(
                     fields -> {
                         Object value = row.reset(fields).get(field);

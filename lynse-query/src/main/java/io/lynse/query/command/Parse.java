@@ -1,5 +1,7 @@
 package io.lynse.query.command;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
@@ -159,13 +161,16 @@ public record Parse(
 
     @Override
     public List<String> writes() {
-        return (only.isEmpty() ? format.fields() : only)
-                .stream()
-                        .map(prefix::concat)
-                        .filter(name -> !isReserved(name))
-                        .map(Row::resolveAlias)
-                        .distinct()
-                        .toList();
+        List<String> names = only.isEmpty() ? format.fields() : only;
+        long bytes = names.size() * QueryBudget.sizeOf(prefix);
+        QueryWork.requireRoom(bytes);
+        QueryWork.count(bytes);
+        return names.stream()
+                .map(prefix::concat)
+                .filter(name -> !isReserved(name))
+                .map(Row::resolveAlias)
+                .distinct()
+                .toList();
     }
 
     @Override

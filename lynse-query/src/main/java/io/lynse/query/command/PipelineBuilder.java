@@ -1,6 +1,7 @@
 package io.lynse.query.command;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.LogQlOrigin;
 import io.lynse.query.stage.SourceStage;
 import io.lynse.query.stage.Stage;
@@ -33,6 +34,7 @@ final class PipelineBuilder implements Subqueries {
     static final int COMMANDS_MAX = 100;
     static final int SUBQUERIES_MAX = 30;
     private static final int STAGES_MAX = 400;
+    private static final int COMMAND_STEPS = 8192;
 
     private static final Pattern DEFINITION = Pattern.compile("\\$\\w++(?=\\s*+=)");
     private static final Pattern COMMAND = Pattern.compile("\\w++");
@@ -296,6 +298,7 @@ final class PipelineBuilder implements Subqueries {
     }
 
     private static List<Stage> readArguments(Arguments text, Commands.Command command) {
+        QueryWork.count(COMMAND_STEPS);
         text.startCommand(command.name(), command.example());
         List<Stage> parsed = command.parser().apply(text);
         if (!text.atEnd()) throw text.unexpected();

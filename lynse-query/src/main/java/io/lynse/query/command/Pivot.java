@@ -3,6 +3,7 @@ package io.lynse.query.command;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
@@ -18,11 +19,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * The command {@code xyseries}, and the last stage of {@code chart}. It returns a row for each
@@ -116,12 +118,13 @@ record Pivot(
         /** Each name maps to itself, so that all rows share one string. */
         private final Map<String, String> series = new HashMap<>();
 
-        private final Row row = new Row();
+        private final Row row;
 
         Operator(Pivot pivot, StageContext context, RowOperator next) {
             this.pivot = pivot;
             this.context = context;
             this.next = next;
+            row = context.newRow();
             memory =
                     new CommandMemory(
                             context.budget(),
@@ -167,8 +170,10 @@ record Pivot(
                             .thenComparing(Values::compareText));
             List<String> columns = columns(sorted);
             context.declareColumns(columns);
+            var ranks = new HashMap<String, Integer>();
+            for (String name : sorted) ranks.put(name, ranks.size());
             for (Cells cells : rows.values()) {
-                if (!next.accept(toRow(cells, sorted, columns))) break;
+                if (!next.accept(toRow(cells, sorted, ranks, columns))) break;
             }
             rows.clear();
             series.clear();
@@ -181,7 +186,11 @@ record Pivot(
             for (String field : pivot.data) {
                 for (String name : sortedSeries) {
                     memory.checkDeadline();
-                    String column = pivot.format.replace(FIELD, field).replace(SERIES, name);
+                    String template = pivot.format.replace(FIELD, field);
+                    // The name of the field can contain the placeholder too.
+                    long places = template.split(Pattern.quote(SERIES), -1).length - 1L;
+                    QueryWork.requireRoom(places * QueryBudget.sizeOf(name));
+                    String column = template.replace(SERIES, name);
                     memory.reserve(COLUMN_BYTES + QueryBudget.sizeOf(column));
                     if (!columns.add(column)) throw Columns.duplicate(pivot.command, column);
                 }
@@ -189,17 +198,26 @@ record Pivot(
             return List.copyOf(columns);
         }
 
+        /** Visits the empty cells only if they are 0, because a large table is mostly empty. */
         private Map<String, Object> toRow(
-                Cells cells, List<String> sortedSeries, List<String> columns) {
+                Cells cells,
+                List<String> sortedSeries,
+                Map<String, Integer> ranks,
+                List<String> columns) {
             var result = new LinkedHashMap<String, Object>();
-            Iterator<String> column = columns.iterator();
-            result.put(column.next(), cells.x);
+            result.put(columns.getFirst(), cells.x);
+            var filled = new ArrayList<>(cells.bySeries.keySet());
+            filled.sort(Comparator.comparing(ranks::get));
             for (int i = 0; i < pivot.data.size(); i++) {
-                Object empty = pivot.counts.contains(pivot.data.get(i)) ? 0L : null;
-                for (String name : sortedSeries) {
+                boolean counts = pivot.counts.contains(pivot.data.get(i));
+                for (String name : counts ? sortedSeries : filled) {
                     memory.checkDeadline();
                     List<@Nullable Object> values = cells.bySeries.get(name);
-                    Columns.set(result, column.next(), values == null ? empty : values.get(i));
+                    int column = 1 + i * ranks.size() + Objects.requireNonNull(ranks.get(name));
+                    Columns.set(
+                            result,
+                            columns.get(column),
+                            values == null ? Long.valueOf(0) : values.get(i));
                 }
             }
             return result;

@@ -1,5 +1,6 @@
 package io.lynse.query.command;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Row;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
@@ -8,6 +9,7 @@ import io.lynse.query.syntax.Arguments;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -49,6 +51,7 @@ final class Projection {
 
     /** Returns the column that a name refers to. */
     static String columnOf(String field, List<String> columns) {
+        QueryWork.count(columns.size());
         return columns.contains(field) ? field : Row.resolveAlias(field);
     }
 
@@ -61,6 +64,7 @@ final class Projection {
 
         @Override
         public boolean mayChange(String field) {
+            QueryWork.count(fields.size());
             return !fields.contains(field);
         }
 
@@ -88,12 +92,14 @@ final class Projection {
 
         @Override
         public boolean mayChange(String field) {
+            QueryWork.count(8L * fields.size());
             return fields.stream().map(Row::resolveAlias).anyMatch(Row.resolveAlias(field)::equals);
         }
 
         @Override
         public List<String> columnsAfter(List<String> columns) {
-            List<String> removed = fields.stream().map(each -> columnOf(each, columns)).toList();
+            var removed = new HashSet<String>();
+            for (String field : fields) removed.add(columnOf(field, columns));
             return columns.stream().filter(column -> !removed.contains(column)).toList();
         }
 

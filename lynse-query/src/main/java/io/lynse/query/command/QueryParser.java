@@ -1,6 +1,9 @@
 package io.lynse.query.command;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryThreads;
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.syntax.QueryEnvironment;
 
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,9 @@ import java.util.Objects;
 public final class QueryParser {
     static final int CHARS_MAX = 65_536;
     private static final int CACHED_CHARS_MAX = 1024;
+
+    /** A short text can have large regular expressions, or expand to many stages. */
+    private static final int CACHED_BYTES_MAX = 64 << 10;
 
     /**
      * A direct-mapped cache, because the coordinator and each shard parse the same text, once per
@@ -50,13 +56,17 @@ public final class QueryParser {
                     "Shorten the query, or split it into several queries.");
         }
         if (text.length() > CACHED_CHARS_MAX || !environment.results().isEmpty())
-            return PipelineBuilder.build(text, environment);
+            return QueryThreads.parse(() -> PipelineBuilder.build(text, environment));
         int slot = Math.floorMod(text.hashCode(), RECENT.length);
         Entry entry = RECENT[slot];
-        if (entry == null || !entry.matches(text, environment)) {
-            entry = new Entry(text, environment, PipelineBuilder.build(text, environment));
-            RECENT[slot] = entry;
-        }
-        return entry.query;
+        if (entry != null && entry.matches(text, environment)) return entry.query;
+        return QueryThreads.parse(
+                () -> {
+                    long mark = QueryWork.mark();
+                    ParsedQuery query = PipelineBuilder.build(text, environment);
+                    if (QueryWork.mark() - mark + Regexes.retainedBytes() <= CACHED_BYTES_MAX)
+                        RECENT[slot] = new Entry(text, environment, query);
+                    return query;
+                });
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.query.command;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Values;
@@ -114,6 +115,8 @@ final class Return {
         }
 
         private static String test(String field, List<Object> values) {
+            QueryWork.allocate(
+                    2 * (values.size() * QueryBudget.sizeOf(field) + QueryBudget.sizeOf(values)));
             return values.stream()
                     .map(Values::text)
                     .map(

@@ -3,10 +3,10 @@ package io.lynse.query.command;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.MultivalueFields;
 import io.lynse.query.expression.Multivalues;
-import io.lynse.query.expression.RepeatedMatch;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.SedScript;
 import io.lynse.query.expression.Values;
@@ -118,7 +118,7 @@ public record Rex(String field, Pattern pattern, int matchesMax) implements RowS
     }
 
     private void extractFirst(String text, List<String> names, Row row) {
-        Matcher match = pattern.matcher(text);
+        Matcher match = Regexes.matcher(pattern, text);
         if (!match.find()) return;
         for (String name : names) {
             String group = match.group(name);
@@ -129,7 +129,7 @@ public record Rex(String field, Pattern pattern, int matchesMax) implements RowS
     private void extractAll(Object value, List<String> names, Row row) {
         var found = new MultivalueFields();
         for (Object element : Multivalues.elements(value)) {
-            Matcher match = RepeatedMatch.matcher(pattern, Values.text(element));
+            Matcher match = Regexes.repeatedMatcher(pattern, Values.text(element));
             for (int count = 0; count < matchesMax && match.find(); count++) {
                 for (String name : names) found.add(name, match.group(name));
             }

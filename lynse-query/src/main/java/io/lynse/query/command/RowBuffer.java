@@ -2,6 +2,7 @@ package io.lynse.query.command;
 
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.stage.RowOperator;
@@ -30,11 +31,16 @@ final class RowBuffer {
     private static final int NAME_BYTES = 80;
     private static final byte[] TAKEN = {};
 
+    /** A decoded row can be many times larger, so it is charged if its encoding exceeds this. */
+    private static final int UNCHARGED_ROW_BYTES_MAX = 4 << 10;
+
     private final CommandMemory memory;
     private final List<byte[]> rows = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
     private final Map<String, Integer> nameNumbers = new HashMap<>();
-    private final ValueOutput out = new ValueOutput();
+    private final ValueOutput out = ValueOutput.forRows();
+
+    private long decodedBytes;
 
     RowBuffer(CommandMemory memory) {
         this.memory = memory;
@@ -90,13 +96,16 @@ final class RowBuffer {
                 });
     }
 
-    /** Returns a new, mutable map. */
+    /** Returns a new, mutable map. A large one is charged until the next row is read. */
     Map<String, Object> get(int index) {
         memory.checkDeadline();
         var in = new ValueInput(rows.get(index));
         int count = in.readCount();
         Map<String, Object> row = LinkedHashMap.newLinkedHashMap(count);
         for (int i = 0; i < count; i++) row.put(names.get(in.readInt()), in.readValue());
+        if (decodedBytes > 0) memory.release(decodedBytes);
+        decodedBytes = in.length() > UNCHARGED_ROW_BYTES_MAX ? QueryBudget.sizeOf(row) : 0;
+        if (decodedBytes > 0) memory.reserve(decodedBytes);
         return row;
     }
 
@@ -109,8 +118,10 @@ final class RowBuffer {
 
     /** Takes the rows in order until the consumer returns false, and returns its last answer. */
     boolean drain(Predicate<Map<String, Object>> consumer) {
+        long mark = QueryWork.mark();
         for (int i = 0; i < rows.size(); i++) {
             if (!consumer.test(take(i))) return false;
+            QueryWork.releaseTo(mark);
         }
         return true;
     }
@@ -118,6 +129,7 @@ final class RowBuffer {
     /** Drops all rows, and releases all memory of the command. */
     void close() {
         rows.clear();
+        decodedBytes = 0;
         memory.releaseAll();
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.query.command;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
@@ -62,6 +63,7 @@ record RowTotal(List<FieldPattern> fields, String target) implements RowStage {
                         for (Object element : Multivalues.elements(value)) {
                             Number number =
                                     element instanceof Instant ? null : Values.number(element);
+                            QueryWork.count(QueryWork.ITEM_STEPS);
                             if (number != null) sum = sum.add(new BigDecimal(number.toString()));
                         }
                     }

@@ -1,5 +1,6 @@
 package io.lynse.query.command;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Row;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
@@ -49,6 +50,7 @@ record Select(List<Column> columns) implements RowStage {
 
     @Override
     public boolean mayChange(String field) {
+        QueryWork.count(8L * columns.size());
         return !columns.contains(new Column(field, field));
     }
 

@@ -1,6 +1,7 @@
 package io.lynse.query.command;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Row;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.SortKey;
@@ -79,7 +80,7 @@ public record Sort(List<SortKey> keys) implements Stage {
 
     @Override
     public RowOperator operator(StageContext context, RowOperator next) {
-        return new Operator(keys, context.rowsWanted(), context.budget(), next);
+        return new Operator(keys, context, next);
     }
 
     private record Entry(List<@Nullable Object> keys, Map<String, Object> fields, long bytes) {}
@@ -90,20 +91,24 @@ public record Sort(List<SortKey> keys) implements Stage {
         private final QueryBudget budget;
         private final RowOperator next;
         private final List<Entry> entries = new ArrayList<>();
-        private final Row row = new Row();
+        private final Row row;
 
-        Operator(List<SortKey> keys, long rowsMax, QueryBudget budget, RowOperator next) {
+        Operator(List<SortKey> keys, StageContext context, RowOperator next) {
             this.keys = keys;
-            this.rowsMax = rowsMax;
-            this.budget = budget;
             this.next = next;
+            rowsMax = context.rowsWanted();
+            budget = context.budget();
+            row = context.newRow();
         }
 
         @Override
         public boolean accept(Map<String, Object> fields) {
-            long bytes = ENTRY_BYTES + QueryBudget.sizeOf(fields);
+            long mark = QueryWork.mark();
+            List<@Nullable Object> values = SortKey.valuesOf(keys, row.reset(fields));
+            long keyBytes = QueryWork.mark() - mark + (long) Long.BYTES * keys.size();
+            long bytes = ENTRY_BYTES + keyBytes + QueryBudget.sizeOf(fields);
             budget.reserve(bytes);
-            entries.add(new Entry(SortKey.valuesOf(keys, row.reset(fields)), fields, bytes));
+            entries.add(new Entry(values, fields, bytes));
             if (entries.size() / 2 > rowsMax) sortAndTruncate();
             return true;
         }
@@ -120,8 +125,8 @@ public record Sort(List<SortKey> keys) implements Stage {
             for (boolean wanted = true; wanted && !entries.isEmpty(); ) {
                 budget.checkDeadline(entries.size());
                 Entry entry = entries.removeLast();
-                budget.release(entry.bytes);
                 wanted = next.accept(entry.fields);
+                budget.release(entry.bytes);
             }
             next.finish();
         }

@@ -141,7 +141,7 @@ record StreamStats(
         private final RunningAggregates groups;
         private final @Nullable CompiledExpression resetBefore;
         private final @Nullable CompiledExpression resetAfter;
-        private final Row row = new Row();
+        private final Row row;
         private List<List<Object>> previousKeys = List.of();
         private @Nullable Instant previousTime;
 
@@ -151,6 +151,7 @@ record StreamStats(
         Operator(StreamStats stage, StageContext context, RowOperator next) {
             this.stage = stage;
             this.next = next;
+            row = context.newRow();
             memory =
                     new CommandMemory(
                             context.budget(),

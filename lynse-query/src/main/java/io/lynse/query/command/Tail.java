@@ -43,8 +43,9 @@ public record Tail(int count, boolean reversedInput) implements Stage {
                 () -> {
                     for (boolean wanted = true; wanted && !kept.isEmpty(); ) {
                         budget.checkDeadline(kept.size());
-                        budget.release(QueryBudget.sizeOf(kept.getFirst()));
+                        long bytes = QueryBudget.sizeOf(kept.getFirst());
                         wanted = next.accept(kept.removeFirst());
+                        budget.release(bytes);
                     }
                     next.finish();
                 });

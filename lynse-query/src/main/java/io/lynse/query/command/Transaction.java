@@ -3,6 +3,7 @@ package io.lynse.query.command;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.command.TransactionGrouper.Event;
 import io.lynse.query.command.TransactionGrouper.Group;
 import io.lynse.query.command.TransactionGrouper.Limits;
@@ -239,11 +240,16 @@ record Transaction(
 
         @Override
         public void finish() {
-            events.sort(OLDEST_FIRST);
+            events.sort(
+                    (a, b) -> {
+                        QueryWork.count(16);
+                        return OLDEST_FIRST.compare(a, b);
+                    });
             if (!events.isEmpty()) group();
             for (Event event : events) {
                 Group group = event.startOf;
                 if (group != null && !next.accept(combine(group))) break;
+                valueMemory.releaseAll();
                 if (event.isKept || !stage.keepsOrphans) continue;
                 Map<String, Object> orphan = rows.take(event.row);
                 orphan.put(ORPHAN, 1L);
@@ -251,6 +257,7 @@ record Transaction(
             }
             events.clear();
             rows.close();
+            valueMemory.releaseAll();
             next.finish();
         }
 
@@ -260,13 +267,16 @@ record Transaction(
             CompiledSearch starts = compile(stage.startsWith);
             CompiledSearch ends = compile(stage.endsWith);
             var row = new Row();
+            long mark = QueryWork.mark();
             for (Event event : events.reversed()) {
+                QueryWork.releaseTo(mark);
                 row.reset(rows.get(event.row));
                 var keys = new ArrayList<Set<Object>>();
                 for (String field : stage.fields) {
                     var values = new HashSet<Object>();
-                    for (Object value : Multivalues.elements(row.get(field)))
-                        values.add(Values.groupKey(value));
+                    for (Object value : Multivalues.elements(row.get(field))) {
+                        if (values.add(Values.groupKey(value))) QueryWork.allocate(VALUE_BYTES);
+                    }
                     keys.add(values);
                 }
                 if (!keys.isEmpty() && keys.stream().allMatch(Set::isEmpty)) continue;
@@ -315,7 +325,6 @@ record Transaction(
                     combined, DURATION, Arithmetic.apply(group.last.time, '-', group.first.time));
             combined.put(EVENT_COUNT, (long) group.size);
             combined.put(CLOSED, isClosed(group) ? 1L : 0L);
-            valueMemory.releaseAll();
             return combined;
         }
 

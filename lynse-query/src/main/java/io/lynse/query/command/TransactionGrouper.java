@@ -2,6 +2,7 @@ package io.lynse.query.command;
 
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 
 import org.jspecify.annotations.Nullable;
 
@@ -202,6 +203,7 @@ final class TransactionGrouper {
         boolean shares = keys.isEmpty() || !limits.connected;
         for (int i = 0; i < keys.size(); i++) {
             if (keys.get(i).isEmpty() || group.keys.get(i).isEmpty()) continue;
+            QueryWork.count(16L * keys.get(i).size());
             if (Collections.disjoint(group.keys.get(i), keys.get(i))) return false;
             shares = true;
         }

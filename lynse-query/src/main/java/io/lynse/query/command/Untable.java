@@ -62,7 +62,7 @@ record Untable(String x, String nameField, String valueField) implements Stage {
 
     @Override
     public RowOperator operator(StageContext context, RowOperator next) {
-        var row = new Row();
+        Row row = context.newRow();
         var steps = new AtomicLong();
         return RowOperator.of(
                 fields -> {

@@ -3,11 +3,13 @@ package io.lynse.query.execution;
 import io.lynse.model.text.Embedder;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.expression.Row;
 import io.lynse.query.lookup.LookupSession;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.StageScope;
 import io.lynse.query.syntax.Subquery;
 
 import org.jspecify.annotations.Nullable;
@@ -50,10 +52,12 @@ final class CoordinatorPipeline implements RowOperator {
         this.lookups = lookups;
         this.embedder = embedder;
         this.subqueries = subqueries;
-        RowOperator next = RowOperator.of(output, () -> {});
+        RowOperator next = new StageScope().around(RowOperator.of(output, () -> {}));
         List<Stage> stages = plan.coordinatorStages();
-        for (int i = stages.size() - 1; i >= 0; i--)
-            next = stages.get(i).operator(new Context(i), next);
+        for (int i = stages.size() - 1; i >= 0; i--) {
+            var context = new Context(i);
+            next = context.scope.around(stages.get(i).operator(context, next));
+        }
         first = next;
     }
 
@@ -93,6 +97,7 @@ final class CoordinatorPipeline implements RowOperator {
 
     private final class Context implements StageContext {
         private final int index;
+        private final StageScope scope = new StageScope();
 
         Context(int index) {
             this.index = index;
@@ -101,6 +106,11 @@ final class CoordinatorPipeline implements RowOperator {
         @Override
         public QueryBudget budget() {
             return budget;
+        }
+
+        @Override
+        public Row newRow() {
+            return scope.newRow();
         }
 
         @Override

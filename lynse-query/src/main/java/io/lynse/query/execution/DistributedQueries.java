@@ -15,6 +15,7 @@ import io.lynse.query.api.QueryShard;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.command.Delete;
 import io.lynse.query.command.OutputLookup;
 import io.lynse.query.command.ParsedQuery;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -42,7 +44,7 @@ public final class DistributedQueries implements LogQueries {
     private final Supplier<List<QueryShard>> shards;
     private final Supplier<NamePatterns> visibleStreams;
     private final MemoryBudget memory;
-    private final @Nullable LookupTables lookups;
+    private final Supplier<Optional<LookupTables>> lookups;
     private final Embedder embedder;
 
     /** Creates a coordinator without lookup tables and without an embedding model. */
@@ -64,7 +66,7 @@ public final class DistributedQueries implements LogQueries {
                 shards,
                 () -> NamePatterns.ALL,
                 new MemoryBudget("of log queries", memoryBytesMax),
-                lookups,
+                () -> Optional.ofNullable(lookups),
                 embedder);
     }
 
@@ -72,7 +74,7 @@ public final class DistributedQueries implements LogQueries {
             Supplier<List<QueryShard>> shards,
             Supplier<NamePatterns> visibleStreams,
             MemoryBudget memory,
-            @Nullable LookupTables lookups,
+            Supplier<Optional<LookupTables>> lookups,
             Embedder embedder) {
         this.shards = shards;
         this.visibleStreams = visibleStreams;
@@ -85,11 +87,12 @@ public final class DistributedQueries implements LogQueries {
      * Returns a view in which only some streams exist. The view shares this coordinator's memory.
      *
      * @param streams is called on the thread that starts an operation; a tail keeps the result
-     * @param tables returns the view's lookup tables, given those of this coordinator
+     * @param tables returns the view's lookup tables, given those of this coordinator. It is called
+     *     on the thread that starts an operation, and other threads use the result.
      */
     public LogQueries scoped(Supplier<NamePatterns> streams, UnaryOperator<LookupTables> tables) {
         return new DistributedQueries(
-                shards, streams, memory, lookups == null ? null : tables.apply(lookups), embedder);
+                shards, streams, memory, () -> lookups.get().map(tables), embedder);
     }
 
     private Supplier<List<QueryShard>> visibleShards() {
@@ -111,7 +114,8 @@ public final class DistributedQueries implements LogQueries {
         if (!query.text().toLowerCase(Locale.ROOT).contains("delete")) return false;
         try {
             return Delete.isIn(parse(query));
-        } catch (QueryException invalid) {
+        } catch (QueryException failure) {
+            if (!failure.isCausedByText()) throw failure;
             return false;
         }
     }
@@ -132,10 +136,9 @@ public final class DistributedQueries implements LogQueries {
         }
         try (var budget = new QueryBudget(memory, deadline)) {
             List<QueryShard> current = visibleShards().get();
+            QueryRun run = newRun(query, current, budget);
             ShardRequest.Scope scope =
-                    new QueryRun(query, current, budget, lookups, embedder)
-                            .prepare(Subquery.MAIN)
-                            .scope();
+                    QueryThreads.call(budget, () -> run.prepare(Subquery.MAIN).scope());
             if (target != null) target.requireDeletionSupport(deadline);
             return new EventDeletion(scope, target, deadline).run(current);
         }
@@ -158,7 +161,8 @@ public final class DistributedQueries implements LogQueries {
         if (!query.text().toLowerCase(Locale.ROOT).contains("outputlookup")) return false;
         try {
             return OutputLookup.isIn(parse(query));
-        } catch (QueryException invalid) {
+        } catch (QueryException failure) {
+            if (!failure.isCausedByText()) throw failure;
             return false;
         }
     }
@@ -176,37 +180,53 @@ public final class DistributedQueries implements LogQueries {
             RowSink sink,
             boolean writes,
             Deadline deadline) {
-        Delete.requireAbsent(parse(query));
         try (var budget = new QueryBudget(memory, deadline)) {
             List<QueryShard> current = visibleShards().get();
-            var run = new QueryRun(query, current, budget, lookups, embedder);
-            QueryRun.Prepared main = run.prepare(Subquery.MAIN);
-            ResultHints hints =
-                    query.wantsHints() ? new ResultHints(query, main.plan(), main.scope()) : null;
-            RowSink observed =
-                    hints == null
-                            ? sink
-                            : row -> {
-                                hints.observe(row);
-                                sink.accept(row);
-                            };
-            var window = new ResultWindow(main.plan(), offset, limit, observed, budget);
-            QueryRun.Result result = run.run(main, window.end(), window::accept);
-            if (writes) run.writeLookups();
-            long total = Math.max(window.rows(), result.countedRows());
-            List<QueryShard> complete = run.failedShards().isEmpty() ? current : List.of();
-            return new QueryOutcome(
-                    main.plan().type(),
-                    window.columns(result.columns()),
-                    total,
-                    run.scanned(),
-                    run.isApproximate(),
-                    current.size(),
-                    run.failedShards(),
-                    hints == null
-                            ? List.of()
-                            : hints.find(total, run.scanned(), complete, memory, deadline));
+            QueryRun run = newRun(query, current, budget);
+            return QueryThreads.call(
+                    budget,
+                    () -> {
+                        Delete.requireAbsent(parse(query));
+                        QueryRun.Prepared main = run.prepare(Subquery.MAIN);
+                        ResultHints hints =
+                                query.wantsHints()
+                                        ? new ResultHints(query, main.plan(), main.scope())
+                                        : null;
+                        var window =
+                                new ResultWindow(
+                                        main.plan(), offset, limit, observed(sink, hints), budget);
+                        QueryRun.Result result = run.run(main, window.end(), window::accept);
+                        if (writes) run.writeLookups();
+                        long total = Math.max(window.rows(), result.countedRows());
+                        List<QueryShard> complete =
+                                run.failedShards().isEmpty() ? current : List.of();
+                        return new QueryOutcome(
+                                main.plan().type(),
+                                window.columns(result.columns()),
+                                total,
+                                run.scanned(),
+                                run.isApproximate(),
+                                current.size(),
+                                run.failedShards(),
+                                hints == null
+                                        ? List.of()
+                                        : hints.find(
+                                                total, run.scanned(), complete, memory, deadline));
+                    });
         }
+    }
+
+    private static RowSink observed(RowSink sink, @Nullable ResultHints hints) {
+        if (hints == null) return sink;
+        return row -> {
+            hints.observe(row);
+            sink.accept(row);
+        };
+    }
+
+    /** Must be called on the thread of the request, which determines the visible lookup tables. */
+    private QueryRun newRun(LogQuery query, List<QueryShard> current, QueryBudget budget) {
+        return new QueryRun(query, current, budget, lookups.get().orElse(null), embedder);
     }
 
     @Override
@@ -263,9 +283,14 @@ public final class DistributedQueries implements LogQueries {
     public List<FieldSummary> fields(Deadline deadline) {
         try (var budget = new QueryBudget(memory, deadline)) {
             var counts = new FieldCounts(budget);
-            new ShardCalls(visibleShards().get(), false, budget)
-                    .callAll(new ShardRequest.Fields(), (_, response) -> counts.merge(response));
-            return counts.toList();
+            var calls = new ShardCalls(visibleShards().get(), false, budget);
+            return QueryThreads.call(
+                    budget,
+                    () -> {
+                        calls.callAll(
+                                new ShardRequest.Fields(), (_, response) -> counts.merge(response));
+                        return counts.toList();
+                    });
         }
     }
 

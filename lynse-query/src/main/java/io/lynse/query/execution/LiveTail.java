@@ -1,31 +1,38 @@
 package io.lynse.query.execution;
 
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.model.text.Embedder;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.lookup.LookupSession;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.QueryPlanner;
 import io.lynse.query.plan.RowOrder;
 import io.lynse.query.stage.RowOperator;
+import io.lynse.query.syntax.Subquery;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -38,6 +45,7 @@ import java.util.function.Supplier;
 final class LiveTail implements TailSession {
     private static final int PAGE_ROWS_MAX = 2048;
     private static final int PAGE_BYTES_MAX = 512 << 10;
+    private static final int BATCH_BYTES = 128 << 10;
     private static final int LONG_POLL_MILLIS = 5_000;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
@@ -64,12 +72,18 @@ final class LiveTail implements TailSession {
     private final MemoryBudget memory;
     private final QueryPlan plan;
     private final RowOperator pipeline;
+
+    /** Cancels the calls of the session when it is closed. */
+    private final QueryControl control = new QueryControl();
+
     private final Map<String, ShardState> states = new HashMap<>();
 
     /** Holds at most one reply per shard. */
     private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
 
-    private RowSink sink = _ -> {};
+    /** The rows that the commands have returned, and that the sink has not received. */
+    private final List<Map<String, Object>> output = new ArrayList<>();
+
     private long deliveredRows;
     private boolean ended;
     private volatile boolean closed;
@@ -83,57 +97,86 @@ final class LiveTail implements TailSession {
         this.scope = scope;
         this.catchUpCount = catchUpCount;
         this.memory = memory;
-        plan = QueryPlanner.planLive(scope.text(), scope.environment(), RowOrder.ARRIVAL);
+        plan =
+                QueryThreads.parse(
+                        () ->
+                                QueryPlanner.planLive(
+                                        scope.text(), scope.environment(), RowOrder.ARRIVAL));
         ended = plan.inputRowsMax() == 0;
         // The commands of a live query hold no rows, so they never use this budget.
         var unused = new QueryBudget(memory, Deadline.after(Duration.ZERO));
         pipeline =
-                new CoordinatorPipeline(
-                        plan,
-                        unused,
-                        new LookupSession(null, unused),
-                        Embedder.OFF,
-                        (_, _) -> {
-                            throw new IllegalStateException("a live query has no subqueries");
-                        },
-                        this::deliver);
+                QueryThreads.parse(
+                        () ->
+                                new CoordinatorPipeline(
+                                        plan,
+                                        unused,
+                                        new LookupSession(null, unused),
+                                        Embedder.OFF,
+                                        LiveTail::refuseSubquery,
+                                        output::add));
     }
 
-    private boolean deliver(Map<String, Object> row) {
-        deliveredRows++;
-        sink.accept(row);
-        return true;
+    private static List<String> refuseSubquery(
+            Subquery subquery, Predicate<Map<String, Object>> consumer) {
+        throw new IllegalStateException("a live query has no subqueries");
     }
 
-    private boolean push(Map<String, Object> row) {
-        ended = ended || !pipeline.accept(row);
-        return !ended;
+    /**
+     * Runs the commands on a query thread, and passes their rows to the sink on the calling thread.
+     * Only that thread can be woken from a write to a stalled client.
+     */
+    private void deliver(
+            Iterator<Map<String, Object>> rows, Supplier<Deadline> deadline, RowSink sink) {
+        while (rows.hasNext() && !ended) {
+            try (var budget = new QueryBudget(memory, deadline.get())) {
+                QueryThreads.run(budget, () -> fillOutput(rows, budget));
+                deliveredRows += output.size();
+                output.forEach(sink::accept);
+            } finally {
+                output.clear();
+            }
+        }
+    }
+
+    private void fillOutput(Iterator<Map<String, Object>> rows, QueryBudget budget) {
+        long bytes = 0;
+        while (rows.hasNext() && !ended && bytes < BATCH_BYTES) {
+            int known = output.size();
+            ended = !pipeline.accept(rows.next());
+            bytes += QueryBudget.sizeOf(output.subList(known, output.size()));
+        }
+        // The number of sessions bounds the ordinary batches.
+        if (bytes > 2 * BATCH_BYTES) budget.reserve(bytes);
     }
 
     @Override
     public void catchUp(RowSink sink, Deadline deadline) {
-        this.sink = sink;
         try (var budget = new QueryBudget(memory, deadline)) {
             var calls = new ShardCalls(shards.get(), false, budget);
-            var scan =
-                    new MergedScan(
-                            calls, scope, true, RowOrder.NEWEST_FIRST, budget, memory.bytesMax());
-            var oldestFirst = new ArrayDeque<Map<String, Object>>();
-            scan.run(
-                    catchUpCount,
-                    0,
-                    row -> {
-                        budget.reserve(QueryBudget.sizeOf(row));
-                        oldestFirst.addFirst(row);
-                        return true;
-                    });
-            scan.lastSequences().forEach((shard, sequence) -> state(shard).sequence = sequence);
-            for (boolean wanted = true; wanted && !oldestFirst.isEmpty(); ) {
-                budget.checkDeadline(oldestFirst.size());
-                budget.release(QueryBudget.sizeOf(oldestFirst.getFirst()));
-                wanted = push(oldestFirst.removeFirst());
-            }
+            deliver(
+                    QueryThreads.call(budget, () -> readStored(calls, budget)).iterator(),
+                    () -> deadline,
+                    sink);
         }
+    }
+
+    /** Returns the stored matches, oldest first. */
+    private Collection<Map<String, Object>> readStored(ShardCalls calls, QueryBudget budget) {
+        var scan =
+                new MergedScan(
+                        calls, scope, true, RowOrder.NEWEST_FIRST, budget, memory.bytesMax());
+        var oldestFirst = new ArrayDeque<Map<String, Object>>();
+        scan.run(
+                catchUpCount,
+                0,
+                row -> {
+                    budget.reserve(QueryBudget.sizeOf(row));
+                    oldestFirst.addFirst(row);
+                    return true;
+                });
+        scan.lastSequences().forEach((shard, sequence) -> state(shard).sequence = sequence);
+        return oldestFirst;
     }
 
     private ShardState state(String shard) {
@@ -142,7 +185,6 @@ final class LiveTail implements TailSession {
 
     @Override
     public boolean poll(RowSink sink, Duration wait) {
-        this.sink = sink;
         Deadline deadline = Deadline.after(wait);
         long deliveredBefore = deliveredRows;
         while (!ended && !closed) {
@@ -156,7 +198,9 @@ final class LiveTail implements TailSession {
                 return false;
             }
             replies.drainTo(ready);
-            ready.forEach(this::receive);
+            for (Reply reply : ready) {
+                if (!closed) receive(reply, sink);
+            }
             if (deliveredRows > deliveredBefore || deadline.passed()) break;
         }
         return !ended && !closed;
@@ -193,7 +237,9 @@ final class LiveTail implements TailSession {
                 reply =
                         new Reply(
                                 shard,
-                                shard.execute(request.encode(), Deadline.after(CALL_TIMEOUT)),
+                                shard.execute(
+                                        request.encode(),
+                                        Deadline.after(CALL_TIMEOUT).controlledBy(control)),
                                 null);
         } catch (RuntimeException failure) {
             reply = new Reply(shard, reply.response, failure);
@@ -204,7 +250,7 @@ final class LiveTail implements TailSession {
         }
     }
 
-    private void receive(Reply reply) {
+    private void receive(Reply reply, RowSink sink) {
         ShardState state = state(reply.shard.name());
         state.calling = false;
         state.delay = RETRY_DELAY;
@@ -227,12 +273,25 @@ final class LiveTail implements TailSession {
         state.outageEnd = null;
         if (page == null) return;
         state.delay = page.hasNext() ? Duration.ZERO : NO_MATCH_DELAY;
-        while (page.hasNext()) {
-            ResultPage.Entry entry = page.next();
-            state.sequence = entry.position().sequence();
-            if (!push(entry.fields())) return;
-        }
+        deliver(rowsOf(page, state), () -> Deadline.after(CALL_TIMEOUT), sink);
         if (!page.header().hasMore()) state.sequence = page.header().lastSequence();
+    }
+
+    /** Decodes the rows on demand, and advances the shard's sequence number. */
+    private static Iterator<Map<String, Object>> rowsOf(ResultPage page, ShardState state) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return page.hasNext();
+            }
+
+            @Override
+            public Map<String, Object> next() {
+                ResultPage.Entry entry = page.next();
+                state.sequence = entry.position().sequence();
+                return entry.fields();
+            }
+        };
     }
 
     private static void recordOutage(QueryShard shard, ShardState state, RuntimeException failure) {
@@ -249,9 +308,9 @@ final class LiveTail implements TailSession {
                 "Start the tail again when the shard is available.");
     }
 
-    /** Calls in flight end by themselves within one long poll. */
     @Override
     public void close() {
         closed = true;
+        control.cancel(new LynseError.Unavailable("the tail was closed", Duration.ZERO));
     }
 }

@@ -87,11 +87,14 @@ final class MergedScan {
         lastSequences.put(shard.name(), page.header().lastSequence());
         if (!page.hasNext()) return;
         budget.reserve(page.encodedBytes());
-        cursors.add(new Cursor(shard, page));
+        var cursor = new Cursor(shard, page);
+        budget.reserve(cursor.current.chargedBytes());
+        cursors.add(cursor);
     }
 
     /** Moves to the shard's next row. Returns false if there is none. */
     private boolean advance(Cursor cursor, long rowsMax) {
+        if (cursor.current.chargedBytes() > 0) budget.release(cursor.current.chargedBytes());
         if (!cursor.page.hasNext()) {
             budget.release(cursor.page.encodedBytes());
             if (!cursor.page.header().hasMore()) return false;
@@ -111,6 +114,7 @@ final class MergedScan {
             budget.reserve(cursor.page.encodedBytes());
         }
         cursor.current = cursor.page.next();
+        if (cursor.current.chargedBytes() > 0) budget.reserve(cursor.current.chargedBytes());
         return true;
     }
 

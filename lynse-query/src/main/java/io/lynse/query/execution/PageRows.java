@@ -65,11 +65,6 @@ final class PageRows {
         return selected.size();
     }
 
-    /** Reads the rows on the calling scan thread, if other threads could not share the work. */
-    void readIfOneChunk() {
-        if (unread.size() == 1) readChunk(unread.removeFirst());
-    }
-
     /**
      * Returns the first selected rows that fit into the page, and at least one if any is selected.
      */
@@ -90,7 +85,7 @@ final class PageRows {
 
     private void readRows(StreamChunk source, ChunkReader reader, List<Integer> indexes) {
         var row = new Row();
-        var buffer = new ValueOutput();
+        var buffer = ValueOutput.forRows();
         for (int index : indexes) {
             if (!fits(index)) return;
             budget.checkDeadline(index);

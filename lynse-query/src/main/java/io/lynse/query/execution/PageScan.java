@@ -86,15 +86,8 @@ final class PageScan {
     }
 
     private PageRows startPage() {
-        var page =
-                new PageRows(
-                        selection,
-                        scan.projection(),
-                        candidates.inOrder(),
-                        size.bytesMax(),
-                        budget);
-        page.readIfOneChunk();
-        return page;
+        return new PageRows(
+                selection, scan.projection(), candidates.inOrder(), size.bytesMax(), budget);
     }
 
     long scanned() {

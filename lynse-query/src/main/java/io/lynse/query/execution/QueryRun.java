@@ -7,6 +7,8 @@ import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.command.Delete;
+import io.lynse.query.command.DeletionConditions;
 import io.lynse.query.command.ParsedQuery;
 import io.lynse.query.command.QueryParser;
 import io.lynse.query.lookup.LookupSession;
@@ -69,18 +71,22 @@ final class QueryRun {
         var environment = new QueryEnvironment(query.zone(), query.now());
         ParsedQuery parsed = QueryParser.parse(query.text(), environment);
         List<Subquery> inputs = parsed.pipeline(position).inputs();
-        for (Subquery input : inputs) environment = environment.withResult(input, resultOf(input));
+        boolean deletes = Delete.isIn(parsed);
+        for (Subquery input : inputs)
+            environment = environment.withResult(input, resultOf(input, deletes));
         if (!inputs.isEmpty()) parsed = QueryParser.parse(query.text(), environment);
+        if (deletes) DeletionConditions.requireNonEmpty(parsed.pipeline(position));
         QueryPlan plan = QueryPlanner.plan(parsed.pipeline(position));
         return new Prepared(
                 plan, ShardRequest.Scope.of(query, parsed, environment, position, plan));
     }
 
-    private List<Map<String, Object>> resultOf(Subquery input) {
+    private List<Map<String, Object>> resultOf(Subquery input, boolean deletes) {
         List<Map<String, Object>> known = results.get(input.position());
         if (known != null) return known;
         var rows = new SubsearchRows(input, budget);
-        runSubquery(input, rows::add);
+        List<String> columns = runSubquery(input, rows::add);
+        if (deletes) rows.requireLiteralValues(columns);
         results.put(input.position(), rows.toList());
         return rows.toList();
     }

@@ -5,7 +5,6 @@ import io.lynse.query.budget.QueryBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Charges the responses to one request to the query's budget, until the coordinator has merged
@@ -38,7 +37,7 @@ final class ReplyMemory implements AutoCloseable {
         try {
             while (large && holdsLarge && !closed) {
                 budget.checkDeadline();
-                TimeUnit.NANOSECONDS.timedWait(this, budget.deadline().remainingNanos());
+                wait(ShardCalls.CHECK_INTERVAL_MILLIS);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

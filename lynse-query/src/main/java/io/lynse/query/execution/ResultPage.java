@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.RowPosition;
@@ -21,8 +22,15 @@ final class ResultPage {
      */
     record Header(long lastSequence, long scanned, long matches, boolean hasMore) {}
 
-    /** A decoded row. */
-    record Entry(RowPosition position, Map<String, Object> fields) {}
+    /**
+     * A decoded row.
+     *
+     * @param chargedBytes what the reader must reserve while it holds the row
+     */
+    record Entry(RowPosition position, Map<String, Object> fields, long chargedBytes) {}
+
+    /** A decoded row can be many times larger, so it is charged if its encoding exceeds this. */
+    private static final int UNCHARGED_ROW_BYTES_MAX = 4 << 10;
 
     private final ValueInput in;
     private final Header header;
@@ -61,6 +69,10 @@ final class ResultPage {
 
     Entry next() {
         remainingRows--;
-        return new Entry(RowPosition.read(in), in.readRow());
+        int start = in.position();
+        RowPosition position = RowPosition.read(in);
+        Map<String, Object> fields = in.readRow();
+        boolean isLarge = in.position() - start > UNCHARGED_ROW_BYTES_MAX;
+        return new Entry(position, fields, isLarge ? QueryBudget.sizeOf(fields) : 0);
     }
 }

@@ -3,57 +3,34 @@ package io.lynse.query.execution;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.source.ScanWait;
+import io.lynse.query.budget.QueryThreads;
+import io.lynse.query.budget.QueryWork;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The platform threads that read events. A task returns to the end of the queue after a short time
- * slice, so a long query delays a short one only briefly. While a thread waits for a download, the
- * pool has an additional thread. Thread-safe.
+ * Reads the chunks of a request in parallel. The request's own query thread always reads. Helper
+ * threads join it while cores are free, or while it waits for a download. Thread-safe.
  */
 final class ScanThreads implements AutoCloseable {
-    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    private static final int ADDITIONAL_THREADS_MAX = 64;
-
-    private final int threads;
-    private final ThreadPoolExecutor pool;
-    private int blockedThreads;
+    private final int helpersMax;
+    private volatile boolean closed;
 
     /**
-     * @param callersMax how many callers can be in this class at one time
+     * @param threadsMax how many threads may read for one request
      */
-    @SuppressWarnings("ThreadPriorityCheck") // only a hint; the pool size is the real limit
-    ScanThreads(int threads, int callersMax) {
-        this.threads = threads;
-        pool =
-                new ThreadPoolExecutor(
-                        threads,
-                        threads,
-                        1,
-                        TimeUnit.MINUTES,
-                        new LinkedBlockingQueue<>(threads * callersMax),
-                        Thread.ofPlatform()
-                                .name("lynse-query-", 0)
-                                .daemon()
-                                .priority(Thread.MIN_PRIORITY)
-                                .factory());
-        pool.allowCoreThreadTimeOut(true);
+    ScanThreads(int threadsMax) {
+        helpersMax = threadsMax - 1;
     }
 
     /**
@@ -66,156 +43,121 @@ final class ScanThreads implements AutoCloseable {
         if (!items.isEmpty()) forEach(items, budget, newWorker, () -> true);
     }
 
-    /**
-     * Also computes a result, on the thread that finishes last. On a busy machine, each switch to
-     * another thread can take longer than a short query.
-     */
+    /** Also computes a result from the processed items. */
     <T, R> R forEach(
             List<T> items,
             QueryBudget budget,
             Supplier<Consumer<T>> newWorker,
             Supplier<R> finish) {
-        var workers = new ArrayList<Consumer<T>>();
-        while (workers.size() < Math.clamp(items.size(), 1, threads)) workers.add(newWorker.get());
-        var result = new ArrayList<R>();
-        new Job<>(items, budget, workers, () -> result.add(finish.get())).run();
-        return result.getFirst();
+        new Job<>(items, newWorker).run();
+        return call(budget, finish);
     }
 
-    /** Runs one computation on a thread of the pool. */
+    /** Runs one computation on the calling query thread, unless the request has ended. */
     <R> R call(QueryBudget budget, Supplier<R> computation) {
-        return forEach(List.of(), budget, () -> _ -> {}, computation);
+        requireOpen();
+        budget.checkDeadline();
+        return computation.get();
     }
 
-    /**
-     * Makes the running jobs fail after their time slice. Threads are not interrupted, because an
-     * interrupt closes file channels.
-     */
+    /** Makes the running jobs fail at their next checkpoint. */
     @Override
     public void close() {
-        pool.shutdown();
+        closed = true;
+    }
+
+    private void requireOpen() {
+        if (closed) throw unavailable("the node is shutting down");
     }
 
     private static LynseException unavailable(String reason) {
         return new LynseException(new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
     }
 
-    private synchronized void addBlockedThreads(int count) {
-        blockedThreads += count;
-        int size = threads + Math.min(blockedThreads, ADDITIONAL_THREADS_MAX);
-        // The core size must never exceed the maximum.
-        if (count > 0) pool.setMaximumPoolSize(size);
-        pool.setCorePoolSize(size);
-        if (count < 0) pool.setMaximumPoolSize(size);
-    }
-
-    private final class Job<T> implements ScanWait.WaitingQuery {
+    private final class Job<T> implements QueryWork.Scan {
+        private final Thread owner = Thread.currentThread();
         private final List<T> items;
-        private final QueryBudget budget;
-        private final Runnable finish;
-        private final List<Runnable> tasks = new ArrayList<>();
-        private final AtomicInteger unfinishedTasks;
-        private final CountDownLatch running = new CountDownLatch(1);
-        private final AtomicBoolean drained = new AtomicBoolean();
+        private final Supplier<Consumer<T>> newWorker;
+        private final Queue<Consumer<T>> idleWorkers = new ConcurrentLinkedQueue<>();
+        private final AtomicInteger helpers = new AtomicInteger();
+
+        /** A helper holds a permit while it reads. The job ends by taking all permits. */
+        private final Semaphore reading = new Semaphore(helpersMax);
+
         private final AtomicInteger next = new AtomicInteger();
         private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-        Job(List<T> items, QueryBudget budget, List<Consumer<T>> workers, Runnable finish) {
+        Job(List<T> items, Supplier<Consumer<T>> newWorker) {
             this.items = items;
-            this.budget = budget;
-            this.finish = finish;
-            unfinishedTasks = new AtomicInteger(workers.size());
-            for (Consumer<T> worker : workers) {
-                int index = tasks.size();
-                tasks.add(() -> ScanWait.run(this, () -> runSlice(tasks.get(index), worker)));
-            }
+            this.newWorker = newWorker;
         }
 
         void run() {
-            tasks.forEach(this::submit);
-            await();
-        }
-
-        @Override
-        public void checkRunning() {
-            budget.checkDeadline();
-            // The job keeps its first failure, so this one is reported only on shutdown.
-            if (failure.get() != null || pool.isShutdown())
-                throw unavailable("the node is shutting down");
+            try {
+                Consumer<T> worker = newWorker.get();
+                do {
+                    startHelpers(false);
+                } while (processNext(worker));
+            } catch (RuntimeException | Error thrown) {
+                failure.compareAndSet(null, thrown);
+            }
+            if (!reading.tryAcquire(helpersMax)) {
+                QueryWork.releaseCore();
+                reading.acquireUninterruptibly(helpersMax);
+            }
+            Throwable thrown = failure.get();
+            if (thrown instanceof Error error) throw error;
+            if (thrown != null) throw (RuntimeException) thrown;
         }
 
         @Override
         public void onBlocked() {
-            addBlockedThreads(1);
+            if (owner.equals(Thread.currentThread())) startHelpers(true);
+        }
+
+        private void startHelpers(boolean isBlocked) {
+            // Unless it is blocked, the owner takes the next item itself.
+            int ownItems = isBlocked ? 0 : 1;
+            while (helpers.get() < Math.min(helpersMax, items.size() - next.get() - ownItems)
+                    && (isBlocked || !QueryThreads.isContended())) {
+                Consumer<T> idle = idleWorkers.poll();
+                Consumer<T> worker = idle == null ? newWorker.get() : idle;
+                helpers.incrementAndGet();
+                if (QueryThreads.tryFork(isBlocked, () -> help(worker))) continue;
+                idleWorkers.add(worker);
+                helpers.decrementAndGet();
+                return;
+            }
+        }
+
+        private void help(Consumer<T> worker) {
+            // If the job has already ended, it did not wait for this thread to start.
+            if (!reading.tryAcquire()) return;
+            try {
+                boolean continues = processNext(worker);
+                while (continues) continues = !QueryThreads.isContended() && processNext(worker);
+            } catch (RuntimeException | Error thrown) {
+                failure.compareAndSet(null, thrown);
+            } finally {
+                idleWorkers.add(worker);
+                reading.release();
+                helpers.decrementAndGet();
+            }
+        }
+
+        /** Returns false if no item is left. */
+        private boolean processNext(Consumer<T> worker) {
+            int index = next.getAndIncrement();
+            if (index >= items.size()) return false;
+            QueryWork.readChunk(this, () -> worker.accept(items.get(index)));
+            return true;
         }
 
         @Override
-        public void onResumed() {
-            addBlockedThreads(-1);
-        }
-
-        private void submit(Runnable task) {
-            try {
-                pool.execute(task);
-            } catch (RejectedExecutionException closed) {
-                failure.compareAndSet(null, unavailable("the node is shutting down"));
-                onTaskEnded();
-            }
-        }
-
-        private void runSlice(Runnable task, Consumer<T> worker) {
-            long start = System.nanoTime();
-            try {
-                while (failure.get() == null) {
-                    if (System.nanoTime() - start > SLICE_NANOS) {
-                        if (!pool.getQueue().isEmpty() || pool.isShutdown()) {
-                            submit(task);
-                            return;
-                        }
-                        start = System.nanoTime();
-                    }
-                    int index = next.getAndIncrement();
-                    if (index >= items.size()) break;
-                    budget.checkDeadline();
-                    worker.accept(items.get(index));
-                }
-            } catch (RuntimeException | Error thrown) {
-                failure.compareAndSet(null, thrown);
-            }
-            // No item is left, so the job need not wait for tasks that have no thread yet.
-            if (!drained.getAndSet(true)) {
-                for (Runnable other : tasks) if (pool.remove(other)) onTaskEnded();
-            }
-            onTaskEnded();
-        }
-
-        private void onTaskEnded() {
-            if (unfinishedTasks.decrementAndGet() > 0) return;
-            try {
-                if (failure.get() == null) {
-                    budget.checkDeadline();
-                    finish.run();
-                }
-            } catch (RuntimeException | Error thrown) {
-                failure.compareAndSet(null, thrown);
-            }
-            running.countDown();
-        }
-
-        private void await() {
-            boolean interrupted = false;
-            while (running.getCount() > 0) {
-                try {
-                    running.await();
-                } catch (InterruptedException cancelled) {
-                    interrupted = true;
-                    failure.compareAndSet(null, unavailable("the query was cancelled"));
-                }
-            }
-            if (interrupted) Thread.currentThread().interrupt();
-            Throwable thrown = failure.get();
-            if (thrown instanceof Error error) throw error;
-            if (thrown != null) throw (RuntimeException) thrown;
+        public void checkRunning() {
+            requireOpen();
+            // The job keeps its first failure, so this one is never reported.
+            if (failure.get() != null) throw unavailable("another thread of the request failed");
         }
     }
 }

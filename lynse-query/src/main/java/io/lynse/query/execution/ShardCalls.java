@@ -7,6 +7,7 @@ import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.codec.ValueInput;
 
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ import java.util.function.BiConsumer;
  * thread-safe.
  */
 final class ShardCalls {
+    /** A wait for a shard notices the end of its query within this time. */
+    static final long CHECK_INTERVAL_MILLIS = 50;
+
     private final List<QueryShard> shards;
     private final boolean allowPartial;
     private final QueryBudget budget;
@@ -63,6 +67,7 @@ final class ShardCalls {
         byte[] encoded = request.encode();
         BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(shards.size() + 1);
         try (var memory = new ReplyMemory(budget, shards.size())) {
+            QueryWork.releaseCore();
             for (QueryShard shard : shards) {
                 Runnable call = () -> replies.add(send(shard, encoded, memory));
                 if (shards.size() == 1) call.run();
@@ -86,6 +91,7 @@ final class ShardCalls {
     @Nullable ValueInput callAgain(QueryShard shard, ShardRequest request) {
         Reply reply;
         try (var memory = new ReplyMemory(budget, 1)) {
+            QueryWork.releaseCore();
             reply = send(shard, request.encode(), memory);
         }
         if (reply.failure != null || reply.response.length > 0) return open(reply);
@@ -108,8 +114,12 @@ final class ShardCalls {
 
     private Reply take(BlockingQueue<Reply> replies) {
         try {
-            Reply reply = replies.poll(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-            if (reply == null) throw QueryBudget.timeout();
+            Reply reply = replies.poll();
+            while (reply == null) {
+                budget.checkDeadline();
+                QueryWork.releaseCore();
+                reply = replies.poll(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            }
             return reply;
         } catch (InterruptedException cancelled) {
             Thread.currentThread().interrupt();

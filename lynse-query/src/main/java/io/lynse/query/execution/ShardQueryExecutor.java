@@ -7,13 +7,13 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.QueryPlanner;
 import io.lynse.query.plan.RowOrder;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
-import io.lynse.query.source.ScanWait;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Runs the shard side of log queries. One instance serves all replicas of a process. Thread-safe.
  *
- * <p>The calling thread plans a request and then waits. The executor's own threads read the events.
+ * <p>A request is planned and run on the {@link QueryThreads}, while the calling thread waits.
  */
 public final class ShardQueryExecutor implements AutoCloseable {
     /** The events that one live request covers, so that a backlog is read in bounded steps. */
@@ -53,7 +53,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     public ShardQueryExecutor(ShardQuerySettings settings) {
         requestsMax = settings.queuedRequestsMax();
         admission = new Semaphore(requestsMax);
-        threads = new ScanThreads(settings.threads(), requestsMax);
+        threads = new ScanThreads(settings.threads());
         memory = new MemoryBudget("of log queries", settings.memoryBytesMax());
         pageBytesMax =
                 Math.clamp(settings.memoryBytesMax() / 16, 1, ShardRequest.PageSize.BYTES_MAX);
@@ -81,6 +81,13 @@ public final class ShardQueryExecutor implements AutoCloseable {
                     && snapshot.lastSequence() <= live.afterSequence())
                 return ResultPage.encode(
                         new ResultPage.Header(live.afterSequence(), 0, 0, false), List.of());
+            if (decoded instanceof ShardRequest.Page page
+                    && page.after() != null
+                    && snapshot.lastSequence() < page.lastSequence())
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "the replica has not applied the events of the query's first page",
+                                RETRY_AFTER));
             if (!isRepeatable(decoded)) return admitAndRun(decoded, snapshot, deadline);
             // The key includes the envelope, so requests with different scopes share no result.
             var key =
@@ -149,7 +156,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
                             RETRY_AFTER));
         }
         try (var budget = new QueryBudget(memory, deadline)) {
-            return ScanWait.call(budget::checkDeadline, () -> dispatch(request, snapshot, budget));
+            return QueryThreads.call(budget, () -> dispatch(request, snapshot, budget));
         } finally {
             admission.release();
         }
@@ -183,11 +190,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
 
     private byte[] page(ShardRequest.Page page, EventSnapshot snapshot, QueryBudget budget) {
         long lastSequence = page.after() == null ? snapshot.lastSequence() : page.lastSequence();
-        if (snapshot.lastSequence() < lastSequence)
-            throw new LynseException(
-                    new LynseError.Unavailable(
-                            "the replica has not applied the events of the query's first page",
-                            RETRY_AFTER));
+
         ShardRequest.Scope scope = page.scope();
         QueryPlan plan =
                 page.catchUp()

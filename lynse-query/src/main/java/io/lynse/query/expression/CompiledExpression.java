@@ -1,5 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.Expr;
 
@@ -30,14 +32,39 @@ public final class CompiledExpression {
 
     /** Returns the value. Throws QUERY_MEMORY_EXCEEDED if a computed string is too long. */
     public @Nullable Object evaluate(FieldLookup row) {
-        return root.evaluate(row);
+        long mark = QueryWork.mark();
+        Object value = root.evaluate(row);
+        QueryWork.releaseTo(mark);
+        return value;
     }
 
     public boolean isTrue(FieldLookup row) {
-        return root.isTrue(row);
+        return evaluate(row) instanceof Boolean result && result;
     }
 
     private Node compile(Expr expression) {
+        QueryWork.count(QueryWork.ITEM_STEPS);
+        Node node = compileUncharged(expression);
+        return switch (expression) {
+            case Expr.Call _, Expr.Calculate _, Expr.In _, Expr.Like _ -> charged(node);
+            case Expr.Compare(Expr.Field _, var _, Expr.Literal _) -> node;
+            case Expr.Compare _ -> charged(node);
+            default -> node;
+        };
+    }
+
+    /** Charges the result of a node in place of its operands, which are garbage by then. */
+    private static Node charged(Node node) {
+        return row -> {
+            long mark = QueryWork.mark();
+            Object value = node.evaluate(row);
+            QueryWork.releaseTo(mark);
+            QueryWork.allocate(QueryBudget.sizeOf(value));
+            return value;
+        };
+    }
+
+    private Node compileUncharged(Expr expression) {
         return switch (expression) {
             case Expr.Literal literal -> {
                 Object value = Values.of(literal.value());
@@ -112,11 +139,14 @@ public final class CompiledExpression {
     private Node calculate(Node first, List<Expr.Step> steps) {
         Node[] operands = compileAll(steps.stream().map(Expr.Step::operand).toList());
         return row -> {
+            long mark = QueryWork.mark();
             Object result = first.evaluate(row);
             for (int i = 0; i < operands.length && result != null; i++) {
                 Object operand = operands[i].evaluate(row);
                 if (operand == null) return null;
                 result = Arithmetic.apply(result, steps.get(i).operator(), operand);
+                QueryWork.releaseTo(mark);
+                QueryWork.allocate(QueryBudget.sizeOf(result));
             }
             return result;
         };

@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.syntax.ComparisonOperator;
@@ -39,10 +40,14 @@ public final class CompiledSearch {
     }
 
     public boolean matches(FieldLookup row) {
-        return root.test(row);
+        long mark = QueryWork.mark();
+        boolean matches = root.test(row);
+        QueryWork.releaseTo(mark);
+        return matches;
     }
 
     private Predicate<FieldLookup> compile(SearchCondition condition) {
+        QueryWork.count(QueryWork.ITEM_STEPS);
         return switch (condition) {
             case SearchCondition.All(var operands) -> combine(operands, false);
             case SearchCondition.Any(var operands) -> combine(operands, true);
@@ -100,8 +105,11 @@ public final class CompiledSearch {
     private Predicate<FieldLookup> onField(String field, Predicate<Object> test) {
         fields.add(field);
         return row -> {
+            long mark = QueryWork.mark();
             Object value = row.get(field);
-            return value != null && Multivalues.any(value, test);
+            boolean matches = value != null && Multivalues.any(value, test);
+            QueryWork.releaseTo(mark);
+            return matches;
         };
     }
 
@@ -154,7 +162,9 @@ public final class CompiledSearch {
 
     private static boolean containsDelimited(String line, String token) {
         TextFunctions.requireSearchable(line, token);
-        for (int at = line.indexOf(token); at >= 0; at = line.indexOf(token, at + 1)) {
+        for (int at = TextFunctions.indexOf(line, token, 0);
+                at >= 0;
+                at = TextFunctions.indexOf(line, token, at + 1)) {
             if (!isInToken(line, at - 1) && !isInToken(line, at + token.length())) return true;
         }
         return false;

@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.syntax.WideInteger;
 
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ final class ConversionFunctions {
         if (radix == 16 && digits.regionMatches(true, 0, "0x", 0, 2)) digits = digits.substring(2);
         if (digits.length() > DIGITS_MAX || !CaseFolding.isAscii(digits)) return null;
         try {
+            QueryWork.count((long) QueryWork.ITEM_STEPS * digits.length());
             var number = new BigInteger(digits, radix.intValue());
             if (number.bitLength() < Long.SIZE) return number.longValue();
             return number.toString();
@@ -69,7 +71,7 @@ final class ConversionFunctions {
     private static @Nullable Object toBoolean(Object value) {
         Number number = Values.number(value);
         if (number != null) return number.doubleValue() != 0;
-        return switch (Values.text(value).toLowerCase(Locale.ROOT)) {
+        return switch (TextFunctions.lower(value)) {
             case "true" -> true;
             case "false" -> false;
             default -> null;

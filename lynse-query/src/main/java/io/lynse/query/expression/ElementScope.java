@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * A row in which a field stands for one of its elements, for {@code mvfilter} and {@code mvmap}.
- * Nested calls multiply their work, and no deadline interrupts an expression. The outermost scope
- * therefore counts the sizes of the values that are read and computed. Not thread-safe.
+ * Nested calls multiply their work. The outermost scope therefore counts the sizes of the values
+ * that are read and computed. Not thread-safe.
  */
 final class ElementScope implements FieldLookup {
     private static final long WORK_MAX = 1L << 26;

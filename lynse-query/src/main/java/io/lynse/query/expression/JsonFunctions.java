@@ -1,5 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.JsonTree.Elements;
 import io.lynse.query.expression.JsonTree.Members;
 import io.lynse.query.extract.JsonCursor;
@@ -14,6 +16,8 @@ import java.util.function.Predicate;
 
 /** The functions that read, build and change JSON text. Invalid JSON gives null. */
 public final class JsonFunctions {
+    private static final int PLACE_BYTES = 256;
+
     private JsonFunctions() {}
 
     /** Returns the text of a JSON object with these members, in their order. */
@@ -117,9 +121,11 @@ public final class JsonFunctions {
         if (JsonTree.parse(json) == null) return null;
         var array = new StringJoiner(",", "[", "]");
         for (Object text : arguments.subList(1, arguments.size())) {
+            long mark = QueryWork.mark();
             JsonPath path = JsonPath.tryParse(Values.text(text));
             Object node = path == null ? null : select(path, json);
             array.add(node == null ? "null" : JsonTree.text(node));
+            QueryWork.releaseTo(mark);
             TextFunctions.requireWithinLimit(array.length());
         }
         return array.toString();
@@ -168,6 +174,7 @@ public final class JsonFunctions {
     private static String toArray(Object value, boolean infersTypes) {
         var nodes = new ArrayList<Object>();
         for (Object element : Multivalues.elementsOrJsonArray(value)) {
+            QueryWork.allocate(QueryBudget.sizeOf(Values.text(element)));
             Object parsed = infersTypes ? JsonTree.parse(element) : null;
             nodes.add(parsed != null ? parsed : JsonTree.quote(Values.text(element)));
         }
@@ -225,7 +232,7 @@ public final class JsonFunctions {
         for (JsonPath.Step step : path.steps()) {
             if (step instanceof JsonPath.Element(int index)) places.add(index);
             if (step instanceof JsonPath.Members(String names))
-                places.addAll(List.of(names.split("\\.", -1)));
+                places.addAll(List.of(names.split("\\.", JsonCursor.DEPTH_MAX + 1)));
         }
         return places.isEmpty() || places.size() > JsonCursor.DEPTH_MAX ? null : places;
     }
@@ -233,6 +240,7 @@ public final class JsonFunctions {
     /** Creates missing objects on the way, but no array elements. */
     private static @Nullable Object change(
             @Nullable Object node, List<Object> places, Edit edit, @Nullable Object value) {
+        QueryWork.allocate(PLACE_BYTES);
         if (places.isEmpty()) return edit.apply(node, value);
         List<Object> rest = places.subList(1, places.size());
         if (places.getFirst() instanceof String name) {

@@ -1,5 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
 
@@ -26,6 +28,8 @@ public final class JsonPath {
                     "\\{(?<braced>-?\\d{1,9}|\\*|)}|\\[(?<bracketed>-?\\d{1,9}|\\*|)]"
                             + "|(?<dot>\\.?)(?<names>[^{}\\[\\]]+)");
 
+    private static final int INDEX_BYTES = 24;
+
     sealed interface Step {}
 
     /** One or more member names, joined with dots. */
@@ -35,6 +39,8 @@ public final class JsonPath {
     record Element(int index) implements Step {}
 
     record EveryElement() implements Step {}
+
+    private static final int STEP_BYTES = 48;
 
     private final List<Step> steps;
 
@@ -55,10 +61,12 @@ public final class JsonPath {
 
     /** Returns null if the path is malformed. */
     public static @Nullable JsonPath tryParse(String path) {
+        QueryWork.count(16L * path.length());
         var steps = new ArrayList<Step>();
         Matcher step = STEP.matcher(path);
         for (int at = 0; at < path.length(); at = step.end()) {
             if (!step.region(at, path.length()).lookingAt()) return null;
+            QueryWork.requireRoom(STEP_BYTES * (long) steps.size());
             String names = step.group("names");
             if (names != null) {
                 if (names.equals(".") || step.group("dot").isEmpty() != (at == 0)) return null;
@@ -102,6 +110,7 @@ public final class JsonPath {
      * @param reader consumes one selected value, and returns null to skip it
      */
     @Nullable List<Object> select(String json, Function<JsonCursor, @Nullable Object> reader) {
+        QueryWork.count(4L * json.length());
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
         var selection = new Selection(new JsonCursor(bytes, 0, bytes.length), reader);
         try {
@@ -135,6 +144,7 @@ public final class JsonPath {
         void visit(int step) {
             if (step == steps.size()) {
                 Object value = reader.apply(json);
+                QueryWork.allocate(Multivalues.SLOT_BYTES + QueryBudget.sizeOf(value));
                 if (value != null) found.add(value);
             } else if (steps.get(step) instanceof Members(String names)) {
                 visitMembers(names, step);
@@ -168,6 +178,7 @@ public final class JsonPath {
             for (json.beginArray(); json.nextElement(); ) {
                 boolean skipped = index >= 0 && starts.size() != index;
                 starts.add(found.size());
+                QueryWork.requireRoom(INDEX_BYTES * (long) starts.size());
                 if (skipped) json.readValue();
                 else visit(step + 1);
             }

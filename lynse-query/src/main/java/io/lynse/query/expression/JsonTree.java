@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.extract.JsonCursor;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class JsonTree {
 
     record Elements(List<Object> all) {}
 
+    private static final int NODE_BYTES = 64;
+    private static final int OBJECT_BYTES = 160;
+    private static final int MEMBER_BYTES = 96;
     private static final JsonPath ROOT = JsonPath.parse("");
 
     private JsonTree() {}
@@ -36,10 +40,13 @@ final class JsonTree {
 
     static Object read(JsonCursor json) {
         JsonCursor.Kind kind = json.peek();
+        QueryWork.allocate(kind == JsonCursor.Kind.OBJECT ? OBJECT_BYTES : NODE_BYTES);
         if (kind == JsonCursor.Kind.OBJECT) {
             var object = new Members();
-            for (json.beginObject(); json.nextMember(); )
+            for (json.beginObject(); json.nextMember(); ) {
+                QueryWork.allocate(MEMBER_BYTES);
                 object.byName.put(json.text(), read(json));
+            }
             return object;
         }
         if (kind == JsonCursor.Kind.ARRAY) {
@@ -53,6 +60,7 @@ final class JsonTree {
 
     /** Converts a value. Objects and arrays are text in a row, so such text becomes a subtree. */
     static Object of(@Nullable Object value) {
+        QueryWork.allocate(NODE_BYTES + (value instanceof String text ? 2L * text.length() : 0));
         return switch (value) {
             case null -> "null";
             case List<?> list -> array(list);
@@ -100,6 +108,7 @@ final class JsonTree {
     }
 
     static String quote(String text) {
+        QueryWork.count(4L * text.length());
         var out = new StringBuilder(text.length() + 2).append('"');
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);

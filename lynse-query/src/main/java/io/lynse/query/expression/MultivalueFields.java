@@ -1,5 +1,8 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ public final class MultivalueFields {
         chars += Multivalues.chars(element);
         Multivalues.requireChars(chars);
         Multivalues.requireWithinLimit(++elements);
+        QueryWork.allocate(Multivalues.SLOT_BYTES + QueryBudget.sizeOf(element));
         fields.computeIfAbsent(field, _ -> new ArrayList<>()).add(element);
     }
 

@@ -2,6 +2,9 @@ package io.lynse.query.expression;
 
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.syntax.ScalarFunction;
 
 import org.jspecify.annotations.Nullable;
@@ -12,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.StringJoiner;
 
 /** The functions on multivalues. Each one also accepts the JSON text of an array. */
 final class MultivalueFunctions {
@@ -27,7 +29,9 @@ final class MultivalueFunctions {
             case MVAPPEND -> call.nullable(MultivalueFunctions::append);
             case MVCOUNT -> onElements(call, (elements, _) -> (long) elements.size());
             case MVINDEX -> onElements(call, MultivalueFunctions::index);
-            case MVJOIN -> onElements(call, (elements, all) -> join(elements, text(all.get(1))));
+            case MVJOIN ->
+                    onElements(
+                            call, (elements, all) -> Multivalues.join(elements, text(all.get(1))));
             case MVDEDUP -> onElements(call, (elements, _) -> distinct(elements));
             case MVREVERSE ->
                     onElements(call, (elements, _) -> Multivalues.of(elements.reversed()));
@@ -63,13 +67,17 @@ final class MultivalueFunctions {
 
     private static @Nullable Object split(String text, String delimiter) {
         if (delimiter.isEmpty()) {
-            Multivalues.requireWithinLimit(text.codePointCount(0, text.length()));
+            int count = text.codePointCount(0, text.length());
+            Multivalues.requireWithinLimit(count);
+            QueryWork.allocate(count * (Multivalues.SLOT_BYTES + QueryBudget.sizeOf("x")));
             return Multivalues.of(text.codePoints().mapToObj(Character::toString).toList());
         }
         TextFunctions.requireSearchable(text, delimiter);
         var parts = new Multivalues.Builder();
         int from = 0;
-        for (int at = text.indexOf(delimiter); at >= 0; at = text.indexOf(delimiter, from)) {
+        for (int at = TextFunctions.indexOf(text, delimiter, 0);
+                at >= 0;
+                at = TextFunctions.indexOf(text, delimiter, from)) {
             parts.add(text.substring(from, at));
             from = at + delimiter.length();
         }
@@ -93,13 +101,6 @@ final class MultivalueFunctions {
         return first > last ? null : Multivalues.of(elements.subList((int) first, (int) last + 1));
     }
 
-    private static String join(List<Object> elements, String delimiter) {
-        var joined = new StringJoiner(delimiter);
-        for (Object element : elements)
-            TextFunctions.requireWithinLimit(joined.add(Values.text(element)).length());
-        return joined.toString();
-    }
-
     private static @Nullable Object distinct(List<Object> elements) {
         return Multivalues.of(Multivalues.distinct(elements));
     }
@@ -114,13 +115,13 @@ final class MultivalueFunctions {
         String delimiter = text(arguments.get(2));
         var pairs = new Multivalues.Builder();
         for (int i = 0; i < Math.min(left.size(), right.size()); i++)
-            pairs.add(join(List.of(left.get(i), right.get(i)), delimiter));
+            pairs.add(Multivalues.join(List.of(left.get(i), right.get(i)), delimiter));
         return pairs.build();
     }
 
     private static @Nullable Object find(List<Object> elements, Pattern pattern) {
         for (int i = 0; i < elements.size(); i++) {
-            if (pattern.matcher(Values.text(elements.get(i))).find()) return (long) i;
+            if (Regexes.matcher(pattern, Values.text(elements.get(i))).find()) return (long) i;
         }
         return null;
     }
@@ -133,9 +134,12 @@ final class MultivalueFunctions {
         if (start == null || end == null || step == null || step.signum() == 0) return null;
         double count = end.subtract(start).divide(step, 0, RoundingMode.CEILING).doubleValue();
         Multivalues.requireWithinLimit((long) count);
+        QueryWork.requireRoom((long) count * (Multivalues.SLOT_BYTES + QueryBudget.sizeOf(0L)));
         var numbers = new Multivalues.Builder();
         for (int i = 0; i < count; i++) {
             BigDecimal number = start.add(step.multiply(BigDecimal.valueOf(i)));
+            // Removing the zeros takes quadratic time.
+            QueryWork.count(QueryWork.ITEM_STEPS + (long) number.precision() * number.precision());
             numbers.add(Values.number(number.stripTrailingZeros().toPlainString()));
         }
         return numbers.build();
@@ -158,8 +162,11 @@ final class MultivalueFunctions {
             var scope = new ElementScope(row, field);
             var results = new Multivalues.Builder();
             for (Object element : Multivalues.elementsOrJsonArray(call.argument(0).evaluate(row))) {
-                if (!filters) results.add(call.argument(1).evaluate(scope.at(element)));
-                else if (call.argument(1).isTrue(scope.at(element))) results.add(element);
+                long mark = QueryWork.mark();
+                Object result = call.argument(1).evaluate(scope.at(element));
+                QueryWork.releaseTo(mark);
+                if (!filters) results.add(result);
+                else if (result instanceof Boolean keeps && keeps) results.add(element);
             }
             return results.build();
         };

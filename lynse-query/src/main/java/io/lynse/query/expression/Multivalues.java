@@ -1,13 +1,14 @@
 package io.lynse.query.expression;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -23,6 +24,11 @@ public final class Multivalues {
 
     private static final long PAIRS_MAX = 1L << 26;
 
+    /** A reference in a list that grows, and in its final copy. */
+    static final int SLOT_BYTES = 8;
+
+    private static final int DISTINCT_ELEMENT_BYTES = 96;
+
     /** A test that can be unknown. */
     interface PairTest {
         @Nullable Boolean test(Object left, Object right);
@@ -37,6 +43,7 @@ public final class Multivalues {
         void add(@Nullable Object value) {
             chars += chars(value);
             requireChars(chars);
+            QueryWork.allocate(SLOT_BYTES + QueryBudget.sizeOf(value));
             elements.addAll(elements(value));
             requireWithinLimit(elements.size());
         }
@@ -50,9 +57,11 @@ public final class Multivalues {
 
     /** Joins the texts of the elements. Throws QUERY_MEMORY_EXCEEDED if the result is too long. */
     public static String join(List<Object> elements, String delimiter) {
-        var text = new StringJoiner(delimiter);
-        for (Object element : elements)
-            TextFunctions.requireWithinLimit(text.add(Values.text(element)).length());
+        var text = new StringBuilder();
+        for (int i = 0; i < elements.size(); i++) {
+            text.append(i == 0 ? "" : delimiter).append(Values.text(elements.get(i)));
+            TextFunctions.requireWithinLimit(text.length());
+        }
         return text.toString();
     }
 
@@ -63,6 +72,7 @@ public final class Multivalues {
 
     /** Keeps the first of the elements that have the same {@link Values#groupKey}. */
     public static List<Object> distinct(List<Object> elements) {
+        QueryWork.requireRoom(DISTINCT_ELEMENT_BYTES * (long) elements.size());
         var seen = new HashSet<@Nullable Object>();
         return elements.stream().filter(element -> seen.add(Values.groupKey(element))).toList();
     }
@@ -71,7 +81,12 @@ public final class Multivalues {
     public static @Nullable Object map(Object value, Function<Object, @Nullable Object> function) {
         if (!(value instanceof List<?> list)) return function.apply(value);
         var results = new Builder();
-        for (Object element : list) results.add(function.apply(element));
+        for (Object element : list) {
+            long mark = QueryWork.mark();
+            Object result = function.apply(element);
+            QueryWork.releaseTo(mark);
+            results.add(result);
+        }
         return results.build();
     }
 
@@ -95,6 +110,7 @@ public final class Multivalues {
         boolean unknown = false;
         for (Object a : elements(left)) {
             for (Object b : elements(right)) {
+                QueryWork.count(16);
                 Boolean result = test.test(a, b);
                 if (result == null) unknown = true;
                 else if (result) return true;
@@ -128,6 +144,7 @@ public final class Multivalues {
     @SuppressWarnings("unchecked")
     public static List<Object> elements(@Nullable Object value) {
         if (value == null) return List.of();
+        if (value instanceof List<?> list) QueryWork.count(16L * list.size());
         return value instanceof List<?> list ? (List<Object>) list : List.of(value);
     }
 

@@ -1,5 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
+
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
@@ -21,6 +23,7 @@ final class Printf {
                         + "(?:\\.(?<precision>\\*|\\d{0,3}))?l{0,2}(?<type>[diuoxXfFeEgGszc%]))?");
 
     private static final int STAR_MAX = 9_999;
+    private static final int CONVERSION_STEPS = 1024;
     private static final int ABSENT = Integer.MIN_VALUE;
 
     private final String flags;
@@ -39,6 +42,7 @@ final class Printf {
     static boolean isValid(String format, int arguments) {
         int needed = 0;
         for (Matcher conversion = CONVERSION.matcher(format); conversion.find(); ) {
+            QueryWork.count(QueryWork.ITEM_STEPS);
             String type = conversion.group("type");
             if (type == null) return false;
             if (type.equals("%")) continue;
@@ -61,6 +65,7 @@ final class Printf {
                 result.append('%');
                 continue;
             }
+            QueryWork.count(CONVERSION_STEPS);
             int width = size(match.group("width"), next);
             int precision = size(match.group("precision"), next);
             String text =

@@ -2,12 +2,14 @@ package io.lynse.query.expression;
 
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.syntax.RegexValidator;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 
 /** A call whose second argument is a regular expression that is computed for each row. */
@@ -23,6 +25,9 @@ final class RegexCall implements Node {
     /** Neighboring rows mostly have the same pattern. A race between threads is only a miss. */
     private volatile @Nullable Compiled last;
 
+    /** The size of the largest pattern so far. */
+    private final AtomicLong chargedBytes = new AtomicLong();
+
     private RegexCall(FunctionCall call, BiFunction<FunctionCall, Pattern, Node> body) {
         this.call = call;
         this.body = body;
@@ -32,7 +37,7 @@ final class RegexCall implements Node {
     static Node compile(FunctionCall call, BiFunction<FunctionCall, Pattern, Node> body) {
         String literal = call.literal(1);
         return literal != null
-                ? body.apply(call, Pattern.compile(literal))
+                ? body.apply(call, Regexes.compile(literal))
                 : new RegexCall(call, body);
     }
 
@@ -48,8 +53,11 @@ final class RegexCall implements Node {
             var arguments = new ArrayList<>(call.arguments());
             arguments.set(1, _ -> regex);
             var fixed = new FunctionCall(call.function(), call.expressions(), arguments);
-            compiled =
-                    new Compiled(regex, body.apply(fixed, RegexValidator.compileComputed(regex)));
+            Pattern pattern = RegexValidator.compileComputed(regex);
+            long bytes = Regexes.heapBytes(pattern);
+            long charged = chargedBytes.getAndAccumulate(bytes, Math::max);
+            if (bytes > charged) Regexes.retain(bytes - charged);
+            compiled = new Compiled(regex, body.apply(fixed, pattern));
             last = compiled;
         }
         return compiled.node.evaluate(row);

@@ -1,6 +1,8 @@
 package io.lynse.query.expression;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
@@ -26,6 +28,8 @@ import java.util.Objects;
  */
 public final class Row implements FieldLookup {
     static final int COMPUTED_CHARS_MAX = 8 << 20;
+    private static final int ENTRY_BYTES = 48;
+    private static final int FIELD_STEPS = 16;
 
     /** A null value hides the stored field. */
     private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
@@ -56,8 +60,12 @@ public final class Row implements FieldLookup {
         };
     }
 
-    /** Makes this row the unmodified event at a position of a chunk. */
+    /**
+     * Makes this row the unmodified event at a position of a chunk. This releases the memory of the
+     * values that the thread has computed for the previous event.
+     */
     public Row reset(String stream, ChunkReader reader, int position) {
+        QueryWork.nextEvent();
         this.stream = stream;
         this.reader = reader;
         this.position = position;
@@ -71,13 +79,22 @@ public final class Row implements FieldLookup {
         reader = null;
         computedChars = 0;
         values.clear();
+        QueryWork.count((long) FIELD_STEPS * fields.size());
         values.putAll(fields);
         return this;
+    }
+
+    /** Drops the references to all values. */
+    public void clear() {
+        reader = null;
+        values.clear();
     }
 
     @Override
     public @Nullable Object get(String field) {
         Object value = getByName(field);
+        QueryWork.count(
+                FIELD_STEPS + (value instanceof String text ? text.length() : field.length()));
         if (value instanceof List<?> list && list.isEmpty()) return null;
         ArrayPath path = value == null ? ArrayPath.of(field) : null;
         return path == null ? value : path.read(getByName(path.array()));
@@ -125,6 +142,7 @@ public final class Row implements FieldLookup {
             boolean hasStoredLine = !values.containsKey(LogEvent.RAW);
             stored = hasStoredLine ? reader.attributes(position) : reader.fields(position);
         }
+        QueryWork.count((long) QueryWork.ITEM_STEPS * (stored.size() + values.size()));
         if (values.isEmpty()) return stored.values();
         var fields = new LinkedHashMap<String, @Nullable Object>(stored);
         fields.putAll(values);
@@ -137,7 +155,10 @@ public final class Row implements FieldLookup {
         return searched;
     }
 
-    /** Sets a field. Throws QUERY_MEMORY_EXCEEDED if too much text was assigned to this row. */
+    /**
+     * Sets a field. Throws QUERY_MEMORY_EXCEEDED if too much text was assigned to this row, or if
+     * the query has no memory for the value.
+     */
     public void set(String field, @Nullable Object value) {
         computedChars += Multivalues.chars(value);
         if (computedChars > COMPUTED_CHARS_MAX) {
@@ -148,6 +169,7 @@ public final class Row implements FieldLookup {
                             + " characters.",
                     "Assign fewer fields, or shorten their values with substr.");
         }
+        QueryWork.allocate(ENTRY_BYTES + 2L * field.length() + QueryBudget.sizeOf(value));
         values.put(field, value);
         if (value == null) hideArrayPath(field);
     }
@@ -181,12 +203,14 @@ public final class Row implements FieldLookup {
 
     /** Returns the fields that are not null, in output order, in a new map. */
     public Map<String, Object> toMap() {
+        QueryWork.count((long) FIELD_STEPS * values.size());
         var fields = new LinkedHashMap<String, Object>();
         if (reader != null) {
             fields.put(LogEvent.TIME, Values.instant(reader.timesNanos()[position]));
             fields.put(LogEvent.RAW, reader.raw(position));
             fields.put(LogEvent.INDEX, stream);
             fields.putAll(reader.fields(position));
+            QueryWork.count((long) QueryWork.ITEM_STEPS * fields.size());
         }
         values.forEach(
                 (name, value) -> {

@@ -3,6 +3,9 @@ package io.lynse.query.expression;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.Regexes;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -125,7 +128,8 @@ public final class SedScript {
         var result = new StringBuilder();
         int copied = 0;
         int found = 0;
-        for (Matcher match = RepeatedMatch.matcher(pattern, text); found < last && match.find(); ) {
+        for (Matcher match = Regexes.repeatedMatcher(pattern, text);
+                found < last && match.find(); ) {
             // After an empty match, RE2/J advances by one char, which can split a surrogate pair.
             if (match.start() < text.length()
                     && Character.isLowSurrogate(text.charAt(match.start()))) continue;
@@ -158,6 +162,8 @@ public final class SedScript {
         var replacements = new HashMap<Integer, Integer>();
         for (int i = 0; i < keys.length; i++) replacements.put(keys[i], values[i]);
         return text -> {
+            QueryWork.count(8L * text.length());
+            QueryWork.requireRoom(4L * text.length());
             var result = new StringBuilder(text.length());
             text.codePoints()
                     .forEach(each -> result.appendCodePoint(replacements.getOrDefault(each, each)));

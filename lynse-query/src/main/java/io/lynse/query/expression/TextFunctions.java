@@ -4,6 +4,9 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.Regexes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** The operators and functions on text. Positions and lengths count code points. */
 public final class TextFunctions {
@@ -21,6 +25,12 @@ public final class TextFunctions {
     static final int CHARS_MAX = 2 << 20;
 
     private static final long COMPARISONS_MAX = 1L << 31;
+
+    /** A search reaches a checkpoint after this many comparisons. */
+    private static final int UNCHECKED_COMPARISONS_MAX = 1 << 22;
+
+    private static final int CASE_PIECE_CHARS = 256;
+    private static final int CASE_CONTEXT_CHARS = 32;
 
     private TextFunctions() {}
 
@@ -42,7 +52,10 @@ public final class TextFunctions {
                     RegexCall.compile(
                             call,
                             (fixed, pattern) ->
-                                    fixed.any(value -> pattern.matcher(Values.text(value)).find()));
+                                    fixed.any(
+                                            value ->
+                                                    Regexes.matcher(pattern, Values.text(value))
+                                                            .find()));
             case REPLACE ->
                     RegexCall.compile(
                             call,
@@ -64,6 +77,7 @@ public final class TextFunctions {
 
     /** One operand can be a multivalue. The result then has one element for each of its own. */
     private static @Nullable Object concatenate(List<Object> operands) {
+        long mark = QueryWork.mark();
         Object result = "";
         for (Object value : operands) {
             Object left = result;
@@ -74,6 +88,8 @@ public final class TextFunctions {
                             ? Multivalues.map(right, each -> join(left, each))
                             : Multivalues.map(left, each -> join(each, right));
             if (result == null) return null;
+            QueryWork.releaseTo(mark);
+            QueryWork.allocate(QueryBudget.sizeOf(result));
         }
         return result;
     }
@@ -87,18 +103,23 @@ public final class TextFunctions {
         requireSearchable(text, chars);
         int from = 0;
         int to = text.length();
-        while (left && from < to && chars.indexOf(text.codePointAt(from)) >= 0)
+        while (left && from < to && isAmong(text.codePointAt(from), chars))
             from = text.offsetByCodePoints(from, 1);
-        while (right && from < to && chars.indexOf(text.codePointBefore(to)) >= 0)
+        while (right && from < to && isAmong(text.codePointBefore(to), chars))
             to = text.offsetByCodePoints(to, -1);
         return text.substring(from, to);
+    }
+
+    private static boolean isAmong(int codePoint, String chars) {
+        QueryWork.count(1 + chars.length() / 8);
+        return chars.indexOf(codePoint) >= 0;
     }
 
     private static String replace(String text, Pattern pattern, String replacement) {
         requireSearchable(text, replacement);
         var result = new StringBuilder();
         int copied = 0;
-        for (Matcher match = RepeatedMatch.matcher(pattern, text);
+        for (Matcher match = Regexes.repeatedMatcher(pattern, text);
                 match.find();
                 copied = match.end()) {
             // After an empty match, RE2/J advances by one char, which can split a surrogate pair.
@@ -172,15 +193,22 @@ public final class TextFunctions {
         return left + right;
     }
 
+    /**
+     * Checks the length of a string that is being computed, and requires the memory to build it.
+     */
     static void requireWithinLimit(int chars) {
-        if (chars <= CHARS_MAX) return;
+        if (chars <= CHARS_MAX) {
+            QueryWork.requireRoom(4L * chars);
+            QueryWork.count(8);
+            return;
+        }
         throw new QueryException(
                 QueryException.Code.QUERY_MEMORY_EXCEEDED,
                 "A computed string is longer than the limit of " + CHARS_MAX + " characters.",
                 "Shorten its parts with substr.");
     }
 
-    /** A search can compare every pair of characters, and no deadline interrupts it. */
+    /** A search can compare every pair of characters. */
     public static void requireSearchable(String text, String pattern) {
         if ((long) text.length() * pattern.length() <= COMPARISONS_MAX) return;
         throw new QueryException(
@@ -192,7 +220,19 @@ public final class TextFunctions {
 
     public static boolean contains(String text, String pattern) {
         requireSearchable(text, pattern);
-        return text.contains(pattern);
+        return indexOf(text, pattern, 0) >= 0;
+    }
+
+    /** Is like {@link String#indexOf(String, int)}, but counts its work. */
+    public static int indexOf(String text, String pattern, int from) {
+        int window = Math.max(1, UNCHECKED_COMPARISONS_MAX / Math.max(1, pattern.length()));
+        for (int start = from; start <= text.length() - pattern.length(); start += window) {
+            int end = (int) Math.min(text.length(), (long) start + window + pattern.length());
+            int found = text.indexOf(pattern, start, end);
+            QueryWork.count(((found < 0 ? end : found) - start + 1L) * (1 + pattern.length() / 8));
+            if (found >= 0) return found;
+        }
+        return -1;
     }
 
     static long length(Object value) {
@@ -201,11 +241,40 @@ public final class TextFunctions {
     }
 
     static String lower(Object value) {
-        return Values.text(value).toLowerCase(Locale.ROOT);
+        return convertCase(Values.text(value), text -> text.toLowerCase(Locale.ROOT));
     }
 
     static String upper(Object value) {
-        return Values.text(value).toUpperCase(Locale.ROOT);
+        return convertCase(Values.text(value), text -> text.toUpperCase(Locale.ROOT));
+    }
+
+    /**
+     * The JDK takes quadratic time for many letters such as the sharp s, so long text is converted
+     * in pieces. Each piece is converted with its neighbors, on which the form of a sigma depends.
+     */
+    private static String convertCase(String text, UnaryOperator<String> convert) {
+        if (CaseFolding.isAscii(text)) return convert.apply(text);
+        var result = new StringBuilder();
+        for (int from = 0; from < text.length(); ) {
+            int to = codePointStart(text, from + CASE_PIECE_CHARS);
+            String before = text.substring(codePointStart(text, from - CASE_CONTEXT_CHARS), from);
+            String after = text.substring(to, codePointStart(text, to + CASE_CONTEXT_CHARS));
+            String all = convert.apply(before + text.substring(from, to) + after);
+            result.append(
+                    all,
+                    convert.apply(before).length(),
+                    all.length() - convert.apply(after).length());
+            QueryWork.count((long) QueryWork.ITEM_STEPS * (to - from));
+            QueryWork.requireRoom(4L * result.length());
+            from = to;
+        }
+        return result.toString();
+    }
+
+    /** Returns the nearest index in the text that does not split a surrogate pair. */
+    private static int codePointStart(String text, int index) {
+        if (index <= 0 || index >= text.length()) return Math.clamp(index, 0, text.length());
+        return Character.isLowSurrogate(text.charAt(index)) ? index - 1 : index;
     }
 
     /** A start of 1 or 0 is the first character. A negative start counts from the end. */
@@ -234,6 +303,7 @@ public final class TextFunctions {
                 at += Character.charCount(actual);
                 next += Character.charCount(expected);
             } else if (retryNext >= 0) {
+                QueryWork.count(1 + at - retryAt);
                 retryAt += Character.charCount(text.codePointAt(retryAt));
                 at = retryAt;
                 next = retryNext;

@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.syntax.Expr;
 import io.lynse.query.syntax.TimeCalls;
 import io.lynse.query.syntax.TimeExpression;
@@ -15,6 +16,8 @@ import java.util.Objects;
 
 /** The time functions. {@link TimeCalls} describes their last two arguments. */
 final class TimeFunctions {
+    private static final int PARSE_STEPS = 1024;
+
     private TimeFunctions() {}
 
     static Node compile(FunctionCall call) {
@@ -30,6 +33,7 @@ final class TimeFunctions {
     private static @Nullable String format(Object value, String format, ZoneId zone) {
         Instant time = Values.time(value);
         if (time == null) return null;
+
         String text = TimeFormat.format(time.atZone(zone), format, TextFunctions.CHARS_MAX);
         TextFunctions.requireWithinLimit(text.length());
         return text;
@@ -44,6 +48,7 @@ final class TimeFunctions {
                 (text, format) -> {
                     // As in Splunk, a value that is a time already stays that time.
                     if (text instanceof Instant) return Values.number(text);
+                    QueryWork.count(PARSE_STEPS);
                     TimePattern pattern =
                             constant != null ? constant : TimePattern.compile(Values.text(format));
                     return Values.number(pattern.parse(Values.text(text), now));

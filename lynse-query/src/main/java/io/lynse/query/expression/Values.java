@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;
 import io.lynse.query.syntax.WideInteger;
@@ -12,7 +13,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Conversions and comparisons of values. A value is a String, Long, finite Double, Boolean,
@@ -40,7 +40,10 @@ public final class Values {
     /** Is like {@link #number}, but returns an integer beyond 64 bits as a {@link WideInteger}. */
     public static @Nullable Number exactNumber(@Nullable Object value) {
         if (value instanceof Number number) return number;
-        if (value instanceof String text) return DecimalText.parse(text);
+        if (value instanceof String text) {
+            QueryWork.count(text.length());
+            return DecimalText.parse(text);
+        }
         if (!(value instanceof Instant time)) return null;
         if (time.getNano() == 0) return time.getEpochSecond();
         return BigDecimal.valueOf(time.getNano(), 9)
@@ -88,13 +91,25 @@ public final class Values {
 
     /** Returns the text of a value. A double that is a whole number has no fraction. */
     public static String text(Object value) {
-        return switch (value) {
-            case String text -> text;
-            case Double number -> doubleText(number);
-            case List<?> list ->
-                    list.stream().map(Values::text).collect(Collectors.joining(",", "[", "]"));
-            default -> value.toString();
-        };
+        String text =
+                switch (value) {
+                    case String string -> string;
+                    case Double number -> doubleText(number);
+                    case List<?> list -> listText(list);
+                    default -> value.toString();
+                };
+        QueryWork.count(16 + text.length());
+        return text;
+    }
+
+    private static String listText(List<?> list) {
+        var text = new StringBuilder("[");
+        for (int i = 0; i < list.size(); i++) {
+            text.append(i == 0 ? "" : ",").append(text(list.get(i)));
+            QueryWork.requireRoom(4L * text.length());
+        }
+        QueryWork.allocate(2L * text.length());
+        return text.append(']').toString();
     }
 
     private static String doubleText(double number) {
@@ -120,13 +135,16 @@ public final class Values {
      */
     public static @Nullable Boolean compare(
             @Nullable Object left, ComparisonOperator operator, @Nullable Object right) {
+        QueryWork.count(16);
         if (left == null || right == null) return null;
         if (left instanceof List || right instanceof List)
             return Multivalues.anyPair(left, right, (a, b) -> compare(a, operator, b));
         boolean testsEquality =
                 operator == ComparisonOperator.EQUAL || operator == ComparisonOperator.NOT_EQUAL;
-        if (testsEquality && left instanceof String && right instanceof String)
+        if (testsEquality && left instanceof String text && right instanceof String) {
+            QueryWork.count(text.length() / 8);
             return left.equals(right) == (operator == ComparisonOperator.EQUAL);
+        }
         if (left instanceof Instant || right instanceof Instant) {
             Instant leftTime = time(left);
             Instant rightTime = time(right);
@@ -149,6 +167,7 @@ public final class Values {
      */
     public static int compareForSort(
             @Nullable Object left, @Nullable Object right, boolean descending) {
+        QueryWork.count(16);
         if (left == null || right == null) return Boolean.compare(left == null, right == null);
         Object first = parsedSortKey(descending ? right : left);
         Object second = parsedSortKey(descending ? left : right);
@@ -200,6 +219,7 @@ public final class Values {
     /** Compares by code point. {@link String#compareTo} differs for supplementary characters. */
     public static int compareText(String left, String right) {
         int common = Math.min(left.length(), right.length());
+        QueryWork.count(8 + common);
         for (int i = 0; i < common; i++) {
             char a = left.charAt(i);
             char b = right.charAt(i);

@@ -1,5 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.budget.QueryWork;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ public final class WildcardPattern {
             result.append(text, at, end).append(literals.get(i));
             at = end + parts.get(i).length();
         }
+        QueryWork.allocate(2L * result.length());
         return result.toString();
     }
 
@@ -76,12 +79,13 @@ public final class WildcardPattern {
     }
 
     private boolean match(String text, @Nullable List<String> captured) {
+        QueryWork.count(16 + (parts.getFirst().length() + parts.getLast().length()) / 8);
         if (parts.size() == 1) return text.equals(parts.getFirst());
         if (!text.startsWith(parts.getFirst()) || !text.endsWith(parts.getLast())) return false;
         int at = parts.getFirst().length();
         for (int i = 1; i < parts.size() - 1; i++) {
             TextFunctions.requireSearchable(text, parts.get(i));
-            int found = text.indexOf(parts.get(i), at);
+            int found = TextFunctions.indexOf(text, parts.get(i), at);
             if (found < 0) return false;
             if (captured != null) captured.add(text.substring(at, found));
             at = found + parts.get(i).length();

@@ -1,5 +1,7 @@
 package io.lynse.query.format;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.extract.FieldExtractor;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
@@ -55,12 +57,16 @@ public final class JsonStructure {
     }
 
     private static JsonCursor cursor(String text) {
+        QueryWork.count(4L * text.length());
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return new JsonCursor(bytes, 0, bytes.length);
     }
 
     private static Object readValue(JsonCursor json) {
-        return json.readValue().decode(json.textBytes(), json.textOffset(), json.textLength());
+        Object value =
+                json.readValue().decode(json.textBytes(), json.textOffset(), json.textLength());
+        QueryWork.allocate(Long.BYTES + QueryBudget.sizeOf(value));
+        return value;
     }
 
     private static void collect(JsonCursor json, String path, Map<String, List<Object>> leaves) {

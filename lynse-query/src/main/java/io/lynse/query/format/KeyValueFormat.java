@@ -1,5 +1,7 @@
 package io.lynse.query.format;
 
+import io.lynse.query.budget.QueryWork;
+
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -70,6 +72,7 @@ public record KeyValueFormat(String delimiters, String assigners, char quote, bo
     }
 
     private boolean isDelimiter(String text, int at) {
+        QueryWork.count(1 + (delimiters.length() + assigners.length()) / 8);
         return delimiters.indexOf(text.charAt(at)) >= 0;
     }
 

@@ -3,6 +3,8 @@ package io.lynse.query.format;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.Regexes;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -65,12 +67,12 @@ public record PatternFormat(Pattern regex, List<String> fields, Set<String> nume
         }
         if (fields.isEmpty()) throw new IllegalArgumentException("the pattern has no placeholder");
         regex.append(Pattern.quote(pattern.substring(at)));
-        return new PatternFormat(Pattern.compile(regex.toString()), fields, numeric);
+        return new PatternFormat(Regexes.compile(regex.toString()), fields, numeric);
     }
 
     @Override
     public void read(String text, BiConsumer<String, Object> consumer) {
-        Matcher match = regex.matcher(text);
+        Matcher match = Regexes.matcher(regex, text);
         if (!match.find()) return;
         for (int i = 0; i < fields.size(); i++) {
             String value = match.group(i + 1);

@@ -1,6 +1,7 @@
 package io.lynse.query.pattern;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ public final class PatternMiner {
         sorted.sort(
                 Map.Entry.<String, Long>comparingByValue()
                         .reversed()
-                        .thenComparing(Map.Entry.comparingByKey()));
+                        .thenComparing(Map.Entry.comparingByKey(PatternMiner::compare)));
         Map<String, List<Cluster>> buckets = new HashMap<>();
         long done = 0;
         for (Map.Entry<String, Long> entry : sorted) {
@@ -99,8 +100,15 @@ public final class PatternMiner {
                                                 .sum(),
                                         masks)));
         patterns.sort(
-                Comparator.comparingLong(Pattern::count).reversed().thenComparing(Pattern::text));
+                Comparator.comparingLong(Pattern::count)
+                        .reversed()
+                        .thenComparing(Pattern::text, PatternMiner::compare));
         return patterns;
+    }
+
+    private static int compare(String left, String right) {
+        QueryWork.count(QueryWork.ITEM_STEPS);
+        return left.compareTo(right);
     }
 
     private static String bucketKey(List<String> message) {
@@ -125,6 +133,7 @@ public final class PatternMiner {
         double bestSimilarity = -1;
         for (int i = 0; i < bucket.size(); i++) {
             if (i == CANDIDATES) i = Math.max(i, bucket.size() - CANDIDATES);
+            QueryWork.count(16L * message.size());
             double similarity = bucket.get(i).template.similarity(message);
             if (similarity >= threshold && similarity > bestSimilarity) {
                 best = bucket.get(i);

@@ -5,6 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.text.Embedder;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,6 +60,7 @@ public final class PatternRanker {
             Map<String, List<PatternMiner.Pattern>> byText,
             Embedder embedder,
             QueryBudget budget) {
+        QueryWork.releaseCore();
         float[] target =
                 embedder.embed(List.of(question), Embedder.Purpose.QUERY, budget.deadline())
                         .getFirst();
@@ -67,6 +69,7 @@ public final class PatternRanker {
         for (int start = 0; start < texts.size(); start += BATCH_TEXTS) {
             budget.checkDeadline();
             List<String> batch = texts.subList(start, Math.min(texts.size(), start + BATCH_TEXTS));
+            QueryWork.releaseCore();
             List<float[]> vectors =
                     embedder.embed(
                             batch, Embedder.Purpose.DOCUMENT, target.length, budget.deadline());

@@ -1,5 +1,7 @@
 package io.lynse.query.source;
 
+import io.lynse.query.budget.QueryWork;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -11,6 +13,8 @@ public final class AsciiSearch {
     private static final long EACH_BYTE = 0x0101010101010101L;
     private static final long HIGH_BITS = 0x8080808080808080L;
     private static final long CASE_BITS = 0x20 * EACH_BYTE;
+
+    private static final int UNCOUNTED_CHARS_MAX = 32;
 
     private AsciiSearch() {}
 
@@ -48,9 +52,11 @@ public final class AsciiSearch {
 
     /** Returns whether the lower-case text is at the offset. The text must fit in the array. */
     public static boolean matchesAt(byte[] bytes, int offset, byte[] text) {
-        for (int i = 0; i < text.length; i++)
-            if (toLowerCase(bytes[offset + i]) != text[i]) return false;
-        return true;
+        int equal = 0;
+        while (equal < text.length && toLowerCase(bytes[offset + equal]) == text[equal]) equal++;
+        // In repetitive text, a search can compare most of a long text at every offset.
+        if (equal > UNCOUNTED_CHARS_MAX) QueryWork.count(equal);
+        return equal == text.length;
     }
 
     public static byte toLowerCase(byte character) {

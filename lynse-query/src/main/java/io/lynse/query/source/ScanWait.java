@@ -2,54 +2,32 @@ package io.lynse.query.source;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.query.budget.QueryWork;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * Lets an {@link EventSource} wait for slow I/O, such as a download, on a thread of a query. The
- * wait ends with the query, and the executor can run other queries meanwhile.
+ * wait ends with the query, and other queries can use the core meanwhile.
  */
 public final class ScanWait {
     private static final long CHECK_INTERVAL_MILLIS = 50;
-    private static final ScopedValue<WaitingQuery> QUERY = ScopedValue.newInstance();
-
-    /** The query that runs on a thread. */
-    public interface WaitingQuery {
-        /** Throws if the query has failed or timed out. */
-        void checkRunning();
-
-        default void onBlocked() {}
-
-        default void onResumed() {}
-    }
 
     private ScanWait() {}
 
-    /** Runs a part of a query on the calling thread. */
-    public static <T> T call(WaitingQuery query, Supplier<T> part) {
-        return ScopedValue.where(QUERY, query).call(part::get);
-    }
-
-    /** Runs a part of a query that has no result. */
-    public static void run(WaitingQuery query, Runnable part) {
-        ScopedValue.where(QUERY, query).run(part);
-    }
-
     /** Returns the result of I/O that runs on another thread, or throws its failure. */
     public static <T> T await(Future<T> io) {
-        WaitingQuery query = QUERY.isBound() && !io.isDone() ? QUERY.get() : () -> {};
-        query.onBlocked();
+        if (!io.isDone()) QueryWork.releaseCore();
         try {
             while (true) {
                 try {
                     return io.get(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException pending) {
-                    query.checkRunning();
+                    QueryWork.checkRunning();
                 }
             }
         } catch (ExecutionException failed) {
@@ -61,8 +39,6 @@ public final class ScanWait {
             throw new LynseException(
                     new LynseError.Unavailable("the query was cancelled", Duration.ofSeconds(1)),
                     cancelled);
-        } finally {
-            query.onResumed();
         }
     }
 }

@@ -43,7 +43,7 @@ public interface AggregateStage extends Stage {
     @Override
     default RowOperator operator(StageContext context, RowOperator next) {
         var table = new GroupTable(aggregation(), context.budget());
-        var row = new Row();
+        Row row = context.newRow();
         return RowOperator.of(
                 fields -> {
                     table.add(row.reset(fields));

@@ -16,7 +16,7 @@ public interface RowStage extends Stage, RowTransform {
     @Override
     default RowOperator operator(StageContext context, RowOperator next) {
         Predicate<Row> action = compile();
-        var row = new Row();
+        Row row = context.newRow();
         return RowOperator.of(
                 fields -> !action.test(row.reset(fields)) || next.accept(row.toMap()),
                 next::finish);

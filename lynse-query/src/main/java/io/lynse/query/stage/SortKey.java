@@ -1,5 +1,7 @@
 package io.lynse.query.stage;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 
@@ -43,7 +45,10 @@ public record SortKey(String field, boolean descending, Type type) {
         List<@Nullable Object> values = new ArrayList<>(keys.size());
         for (SortKey key : keys) {
             Object value = row.get(key.field());
-            values.add(value == null ? null : key.convert(value));
+            Object converted = value == null ? null : key.convert(value);
+            // Only these keys are not shared with the row.
+            if (key.type != Type.AUTO) QueryWork.allocate(QueryBudget.sizeOf(converted));
+            values.add(converted);
         }
         return values;
     }

@@ -1,6 +1,7 @@
 package io.lynse.query.stage;
 
 import io.lynse.query.api.QueryOutcome;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Row;
 
 import org.jspecify.annotations.Nullable;
@@ -30,11 +31,14 @@ public interface Stage {
 
     /** Returns false only if the stage never sets this field. */
     default boolean mayWrite(String field) {
-        return writes().stream().map(Row::resolveAlias).anyMatch(Row.resolveAlias(field)::equals);
+        List<String> written = writes();
+        QueryWork.count(QueryWork.ITEM_STEPS + 8L * written.size());
+        return written.stream().map(Row::resolveAlias).anyMatch(Row.resolveAlias(field)::equals);
     }
 
     /** Returns the known columns of a table after this stage. */
     default List<String> columnsAfter(List<String> columns) {
+        QueryWork.count((long) QueryWork.ITEM_STEPS * columns.size());
         return Stream.concat(columns.stream(), writes().stream()).distinct().toList();
     }
 

@@ -2,6 +2,7 @@ package io.lynse.query.stage;
 
 import io.lynse.model.text.Embedder;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.expression.Row;
 import io.lynse.query.lookup.LookupSession;
 import io.lynse.query.syntax.Subquery;
 
@@ -15,6 +16,9 @@ import java.util.function.Predicate;
 public interface StageContext {
     /** Returns the budget of the whole query, which its subqueries share. */
     QueryBudget budget();
+
+    /** Returns a reusable row, which is emptied after each call of {@link RowOperator#accept}. */
+    Row newRow();
 
     /** Returns the lookup tables of the whole query. */
     LookupSession lookups();

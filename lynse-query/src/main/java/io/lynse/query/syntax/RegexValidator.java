@@ -5,11 +5,13 @@ import com.google.re2j.PatternSyntaxException;
 
 import io.lynse.model.RegexSyntax;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.Regexes;
 
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Token;
 
 import java.util.ArrayDeque;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 
 /**
@@ -24,6 +26,10 @@ public final class RegexValidator {
 
     /** Compiles the pattern, or throws a QueryException with the position of the token. */
     static Pattern compile(String regex, Token token) {
+        return compile(regex, token, Regexes::compile);
+    }
+
+    private static Pattern compile(String regex, Token token, Function<String, Pattern> compiler) {
         if (regex.length() > CHARS_MAX) {
             throw SyntaxErrors.tooLarge(
                     token,
@@ -45,7 +51,7 @@ public final class RegexValidator {
                     "Remove the i flag, or exclude these characters from the range.");
         }
         try {
-            return Pattern.compile(regex);
+            return compiler.apply(regex);
         } catch (PatternSyntaxException invalid) {
             throw SyntaxErrors.invalid(
                     token,
@@ -61,10 +67,14 @@ public final class RegexValidator {
         return compile(regex, token);
     }
 
-    /** Compiles a pattern that a row supplies, within the same limits. */
+    /**
+     * Compiles a pattern that a row supplies, within the same limits. The caller charges its
+     * memory.
+     */
     public static Pattern compileComputed(String regex) {
         try {
-            return compile(regex, new CommonToken(PipelineLexer.STRING, regex));
+            return compile(
+                    regex, new CommonToken(PipelineLexer.STRING, regex), Regexes::compileUncharged);
         } catch (QueryException refused) {
             throw new QueryException(
                     refused.code(),

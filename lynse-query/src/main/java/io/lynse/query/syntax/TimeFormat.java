@@ -1,6 +1,7 @@
 package io.lynse.query.syntax;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryWork;
 
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Token;
@@ -82,6 +83,8 @@ public final class TimeFormat {
                 text.append(format.charAt(at++));
                 continue;
             }
+            QueryWork.count(QueryWork.ITEM_STEPS);
+            QueryWork.requireRoom(4L * text.length());
             int letter = letterIndex(format, at);
             String value = directive(format.charAt(letter), format.substring(at + 1, letter), time);
             if (value == null) return at;

@@ -2,6 +2,7 @@ package io.lynse.query.transform;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.CaseFolding;
@@ -38,6 +39,8 @@ import java.util.regex.Pattern;
 public final class ChunkFilter {
     private static final Pattern WILDCARD_OR_NOT_ASCII = Pattern.compile("[*\\P{ASCII}]");
 
+    private static final int CHUNK_PASS_STEPS = 16 << 10;
+
     private interface Step {
         void retain(String stream, ChunkReader reader, BitSet rows);
 
@@ -50,8 +53,10 @@ public final class ChunkFilter {
     private record All(List<Step> steps) implements Step {
         @Override
         public void retain(String stream, ChunkReader reader, BitSet rows) {
-            for (int i = 0; i < steps.size() && !rows.isEmpty(); i++)
+            for (int i = 0; i < steps.size() && !rows.isEmpty(); i++) {
+                QueryWork.count(CHUNK_PASS_STEPS);
                 steps.get(i).retain(stream, reader, rows);
+            }
         }
 
         @Override
@@ -154,6 +159,7 @@ public final class ChunkFilter {
 
     /** Clears exactly the rows that the stage drops. */
     public void retain(String stream, ChunkReader reader, BitSet rows) {
+        QueryWork.count(CHUNK_PASS_STEPS);
         if (!rows.isEmpty()) root.retain(stream, reader, rows);
     }
 
@@ -295,6 +301,11 @@ public final class ChunkFilter {
             if (!test.test(_ -> null)) rows.clear();
             return;
         }
-        column.retain(rows, code -> test.test(_ -> column.value(code)));
+        column.retain(
+                rows,
+                code -> {
+                    QueryWork.nextEvent();
+                    return test.test(_ -> column.value(code));
+                });
     }
 }

@@ -90,6 +90,21 @@ final class InMemoryShard implements QueryShard, EventSource {
         return response;
     }
 
+    /** Returns a view of this shard whose requests run on another executor. */
+    QueryShard on(ShardQueryExecutor other) {
+        return new QueryShard() {
+            @Override
+            public String name() {
+                return name;
+            }
+
+            @Override
+            public byte[] execute(byte[] request, Deadline deadline) {
+                return other.execute(request, InMemoryShard.this, deadline);
+            }
+        };
+    }
+
     @Override
     public synchronized EventSnapshot snapshot() {
         openSnapshots.incrementAndGet();

@@ -1,6 +1,7 @@
 package io.lynse.query.logql.label;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.event.PushedLabels;
 import io.lynse.query.expression.LabelColumns;
@@ -29,6 +30,9 @@ import java.util.TreeMap;
 public final class LabeledLine {
     public static final String ERROR = "__error__";
     public static final String ERROR_DETAILS = "__error_details__";
+
+    /** The heap size of a label in a map, apart from its text. */
+    public static final int LABEL_BYTES = 144;
 
     private static final int COMPUTED_CHARS_MAX = 8 << 20;
     private static final List<String> BUILT_IN =
@@ -62,6 +66,7 @@ public final class LabeledLine {
 
     public String line() {
         if (line == null) line = (String) Objects.requireNonNull(row.get(LogEvent.RAW));
+        QueryWork.count(QueryWork.ITEM_STEPS + line.length());
         return line;
     }
 
@@ -81,6 +86,7 @@ public final class LabeledLine {
     /** Returns the value of a label or of a stored field, or null. */
     public @Nullable String find(String name) {
         String value = parsed.get(name);
+        QueryWork.count(16 + (value == null ? 0 : value.length()));
         if (value != null || !showsStored(name)) return value;
         return stored(row, name);
     }
@@ -100,13 +106,17 @@ public final class LabeledLine {
 
     public void set(String name, String value) {
         charge(name.length() + value.length());
+        QueryWork.allocate(LABEL_BYTES);
         parsed.put(name, value);
     }
 
     /** Counts computed text. Throws QUERY_MEMORY_EXCEEDED if there is too much for one line. */
     public void charge(int chars) {
         computedChars += chars;
-        if (computedChars <= COMPUTED_CHARS_MAX) return;
+        if (computedChars <= COMPUTED_CHARS_MAX) {
+            QueryWork.allocate(2L * chars);
+            return;
+        }
         throw new QueryException(
                 QueryException.Code.QUERY_MEMORY_EXCEEDED,
                 "The text computed for one log line exceeds the limit of "
@@ -118,6 +128,7 @@ public final class LabeledLine {
     /** Adds a label that a parser found, unless an earlier one has the name. */
     public void extract(String key, String value) {
         if (key.isEmpty()) return;
+        QueryWork.count(QueryWork.ITEM_STEPS + key.length());
         String name = extractedName(LabelColumns.spelling(key));
         if (!parsed.containsKey(name)) set(name, value);
     }
@@ -144,6 +155,7 @@ public final class LabeledLine {
      */
     private boolean isStoredLabel(String name) {
         if (name.equals(LogEvent.INDEX) || name.equals(DetectedLevel.LABEL)) return true;
+        QueryWork.count(pushedNames().size() + metadataNames().size());
         if (pushedNames().contains(name) || metadataNames().contains(name)) return true;
         return pushedNames().isEmpty() && BUILT_IN.contains(name) && row.label(name) != null;
     }
@@ -160,6 +172,7 @@ public final class LabeledLine {
 
     /** Removes all other labels, except the error. */
     public void retain(Set<String> names) {
+        QueryWork.count(16L * parsed.size());
         parsed.keySet().removeIf(name -> !names.contains(name) && !isErrorLabel(name));
         if (kept == null) kept = new HashSet<>(names);
         else kept.retainAll(names);

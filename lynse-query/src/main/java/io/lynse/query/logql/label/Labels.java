@@ -1,5 +1,7 @@
 package io.lynse.query.logql.label;
 
+import io.lynse.query.budget.QueryWork;
+
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +19,8 @@ public record Labels(String text) implements Comparable<Labels> {
                 .forEach(
                         (name, value) -> {
                             if (value.isEmpty()) return;
+                            QueryWork.count(QueryWork.ITEM_STEPS + value.length());
+                            QueryWork.requireRoom(4L * (text.length() + value.length()));
                             if (text.length() > 1) text.append(", ");
                             text.append(name).append('=').append(quote(value));
                         });
@@ -30,6 +34,7 @@ public record Labels(String text) implements Comparable<Labels> {
 
     /** Returns the labels in a new map. */
     public SortedMap<String, String> toMap() {
+        QueryWork.count(4L * text.length());
         var labels = new TreeMap<String, String>();
         for (int at = 1; at < text.length() - 1; at += "\", ".length()) {
             int equals = text.indexOf('=', at);

@@ -2,6 +2,7 @@ package io.lynse.query.logql.metric;
 
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.Labels;
 
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ record BinaryOperation(
     public List<Sample> at(int step) {
         List<Sample> lefts = left.at(step);
         List<Sample> rights = right.at(step);
+        QueryWork.count((long) QueryWork.ITEM_STEPS * (1 + lefts.size() + rights.size()));
         var result = new ArrayList<Sample>();
         if (binary.left() instanceof MetricExpr.Scalar(double scalar)) {
             for (Sample sample : rights) add(sample, scalar, sample.value(), result);

@@ -1,6 +1,7 @@
 package io.lynse.query.logql.metric;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.Labels;
 
 import java.util.HashMap;
@@ -23,6 +24,7 @@ final class GroupKeys {
     }
 
     Labels of(Sample sample) {
+        QueryWork.count(QueryWork.ITEM_STEPS);
         return keys.computeIfAbsent(
                 sample.labels(),
                 labels -> {

@@ -1,5 +1,6 @@
 package io.lynse.query.logql.metric;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.Labels;
 
 import java.util.HashMap;
@@ -14,6 +15,7 @@ public record Grouping(boolean keepsNames, List<String> names) {
     public static final Grouping ALL_LABELS = new Grouping(false, List.of());
 
     Labels select(Map<String, String> labels) {
+        QueryWork.count((long) labels.size() * names.size());
         var selected = new HashMap<>(labels);
         selected.keySet().removeIf(name -> names.contains(name) != keepsNames);
         return Labels.of(selected);

@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.logql.label.Labels;
 
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ final class LabelReplacement implements StepSource {
         budget.checkDeadline(cache.size());
         budget.reserve(ENTRY_BYTES + QueryBudget.sizeOf(original.text()));
         Map<String, String> labels = original.toMap();
-        Matcher match = call.regex().matcher(labels.getOrDefault(call.source(), ""));
+        Matcher match = Regexes.matcher(call.regex(), labels.getOrDefault(call.source(), ""));
         if (!match.matches()) return original;
         labels.put(call.target(), expand(match));
         return Labels.of(labels);

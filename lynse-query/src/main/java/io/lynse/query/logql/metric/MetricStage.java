@@ -2,6 +2,7 @@ package io.lynse.query.logql.metric;
 
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
+import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 import io.lynse.query.logql.label.Labels;
@@ -151,8 +152,11 @@ public final class MetricStage implements SourceStage {
             context.budget().reserve((long) POINT_BYTES * samples.size());
             for (Sample sample : samples) {
                 context.budget().checkDeadline(points);
-                if (series.add(sample.labels()) && series.size() > SERIES_MAX)
-                    throw tooLarge(SERIES_MAX + " series");
+                if (series.add(sample.labels())) {
+                    if (series.size() > SERIES_MAX) throw tooLarge(SERIES_MAX + " series");
+                    // The caller keeps the labels of each series in a map.
+                    context.budget().reserve(QueryBudget.sizeOf(sample.labels().toMap()));
+                }
                 if (++points > POINTS_MAX) throw tooLarge(POINTS_MAX + " points");
                 var row = new LinkedHashMap<String, Object>();
                 row.put(LogEvent.TIME, Values.instant(steps.timeNanos(step)));

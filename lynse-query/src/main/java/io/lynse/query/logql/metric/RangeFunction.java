@@ -1,5 +1,6 @@
 package io.lynse.query.logql.metric;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.syntax.AggregateCall;
 
 import java.util.Arrays;
@@ -65,6 +66,7 @@ public enum RangeFunction {
      * @param panes the panes of one window in time order, at least one
      */
     double apply(List<Pane> panes, double seconds, double parameter) {
+        QueryWork.count(8L * panes.size());
         return switch (this) {
             case COUNT_OVER_TIME, BYTES_OVER_TIME, SUM_OVER_TIME, ABSENT_OVER_TIME ->
                     partials(panes).sum();
@@ -90,6 +92,7 @@ public enum RangeFunction {
     }
 
     private static double[] samples(List<Pane> panes) {
+        for (Pane pane : panes) QueryWork.count((long) QueryWork.ITEM_STEPS * pane.values().size());
         return panes.stream()
                 .flatMap(pane -> pane.values().stream())
                 .mapToDouble(value -> ((Number) value).doubleValue())

@@ -1,6 +1,7 @@
 package io.lynse.query.logql.metric;
 
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.Labels;
 
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ final class SlidingWindows implements StepSource {
         var samples = new ArrayList<Sample>();
         series.forEach(
                 (labels, cursor) -> {
+                    QueryWork.count(16);
                     List<Pane> panes = cursor.panes;
                     while (cursor.to < panes.size()
                             && scan.windows().firstWindow(panes.get(cursor.to)) <= step)

@@ -1,5 +1,7 @@
 package io.lynse.query.logql.pipeline;
 
+import io.lynse.query.budget.QueryWork;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
@@ -56,6 +58,7 @@ public final class AddressRange {
     public boolean occursIn(String text) {
         for (Matcher found = (first.length == 4 ? V4_IN_LINE : V6_IN_LINE).matcher(text);
                 found.find(); ) {
+            QueryWork.count(QueryWork.ITEM_STEPS);
             byte[] address = address(found.group());
             if (address != null
                     && address.length == first.length

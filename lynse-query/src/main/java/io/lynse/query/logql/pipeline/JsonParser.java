@@ -1,5 +1,6 @@
 package io.lynse.query.logql.pipeline;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.query.logql.label.LabeledLine;
@@ -79,10 +80,12 @@ public sealed interface JsonParser extends PipelineStep {
         public void read(byte[] json, LabeledLine line) {
             paths.keySet().forEach(line::hideField);
             paths.forEach(
-                    (name, path) ->
-                            line.set(
-                                    line.extractedName(name),
-                                    select(new JsonCursor(json, 0, json.length), path)));
+                    (name, path) -> {
+                        QueryWork.count(4L * json.length);
+                        line.set(
+                                line.extractedName(name),
+                                select(new JsonCursor(json, 0, json.length), path));
+                    });
         }
 
         private static String select(JsonCursor json, List<Object> path) {
@@ -129,6 +132,7 @@ public sealed interface JsonParser extends PipelineStep {
                 String name = json.text();
                 boolean isString = json.peek() == JsonCursor.Kind.STRING;
                 json.readValue();
+                QueryWork.allocate(LabeledLine.LABEL_BYTES + 2L * json.textLength());
                 if (isString) strings.putIfAbsent(name, json.text());
             }
             String original = strings.remove("_entry");

@@ -1,5 +1,7 @@
 package io.lynse.query.logql.pipeline;
 
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.expression.TextFunctions;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.transform.ChunkFilter;
@@ -45,7 +47,7 @@ public record LineFilter(List<Alternative> alternatives, boolean negated) implem
         }
 
         public static Alternative matching(com.google.re2j.Pattern regex) {
-            Predicate<String> test = line -> regex.matcher(line).find();
+            Predicate<String> test = line -> Regexes.matcher(regex, line).find();
             Matcher plain = PLAIN_ALTERNATIVES.matcher(regex.pattern());
             if (!plain.matches()) return of(test);
             Pattern separator = plain.group(1) == null ? NOT_ASCII : NOT_ONLY_ASCII_IN_ANY_CASE;
@@ -77,6 +79,7 @@ public record LineFilter(List<Alternative> alternatives, boolean negated) implem
 
     private boolean matches(String line) {
         for (Alternative each : alternatives) {
+            QueryWork.count(QueryWork.ITEM_STEPS + line.length());
             if (each.test.test(line)) return true;
         }
         return false;

@@ -58,7 +58,7 @@ public record LinePattern(List<String> literals, List<String> captures) implemen
         for (int i = 0; i < captures.size(); i++) {
             String next = literals.get(i + 1);
             TextFunctions.requireSearchable(text, next);
-            int end = next.isEmpty() ? -1 : text.indexOf(next, at);
+            int end = next.isEmpty() ? -1 : TextFunctions.indexOf(text, next, at);
             if (!captures.get(i).equals(UNNAMED))
                 line.extract(captures.get(i), text.substring(at, end < 0 ? text.length() : end));
             if (end < 0) break;
@@ -75,7 +75,7 @@ public record LinePattern(List<String> literals, List<String> captures) implemen
         int at = literals.getFirst().length();
         for (String literal : literals.subList(1, captures.size())) {
             TextFunctions.requireSearchable(text, literal);
-            int found = text.indexOf(literal, at + 1);
+            int found = TextFunctions.indexOf(text, literal, at + 1);
             if (found < 0) return false;
             at = found + literal.length();
         }

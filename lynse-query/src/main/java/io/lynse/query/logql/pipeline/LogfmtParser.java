@@ -1,5 +1,6 @@
 package io.lynse.query.logql.pipeline;
 
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.query.logql.label.LabeledLine;
@@ -54,6 +55,7 @@ public record LogfmtParser(Map<String, String> keys, boolean strict, boolean kee
             if (end < text.length() && text.charAt(end) > ' ') return -wordEnd(text, end, "");
             value = text.substring(keyEnd + 1, end);
         }
+        QueryWork.allocate(LabeledLine.LABEL_BYTES + 2L * (end - start));
         if (keepsEmpty || !value.isEmpty()) pairs.putIfAbsent(text.substring(start, keyEnd), value);
         return end;
     }

@@ -3,6 +3,7 @@ package io.lynse.query.logql.pipeline;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.logql.label.LabeledLine;
 
 import java.util.Objects;
@@ -11,7 +12,7 @@ import java.util.Objects;
 public record RegexpParser(Pattern regex) implements PipelineStep {
     @Override
     public boolean apply(LabeledLine line) {
-        Matcher match = regex.matcher(line.line());
+        Matcher match = Regexes.matcher(regex, line.line());
         boolean found = match.find();
         for (String name : regex.namedGroups().keySet()) {
             if (found) line.extract(name, Objects.requireNonNullElse(match.group(name), ""));

@@ -1,6 +1,7 @@
 package io.lynse.query.logql.syntax;
 
 import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.logql.label.Quantities;
 import io.lynse.query.logql.metric.Grouping;
 import io.lynse.query.logql.metric.MetricExpr;
@@ -49,6 +50,10 @@ public final class LogQlParser {
     }
 
     public static LogSelection parseLogQuery(String text) {
+        return QueryThreads.parse(() -> readLogQuery(text));
+    }
+
+    private static LogSelection readLogQuery(String text) {
         LogQlScanner in = new LogQlParser(text).in;
         if (!in.atSelector()) throw in.unexpected("a stream selector such as {index=\"main\"}");
         LogSelection selection = new SelectionParser(in, false).read().selection();
@@ -57,6 +62,10 @@ public final class LogQlParser {
     }
 
     public static MetricExpr parseMetricQuery(String text) {
+        return QueryThreads.parse(() -> readMetricQuery(text));
+    }
+
+    private static MetricExpr readMetricQuery(String text) {
         var parser = new LogQlParser(text);
         MetricExpr expression = parser.expression(0);
         parser.in.expectEnd();

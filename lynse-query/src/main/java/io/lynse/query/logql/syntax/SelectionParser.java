@@ -2,6 +2,7 @@ package io.lynse.query.logql.syntax;
 
 import com.google.re2j.Pattern;
 
+import io.lynse.query.budget.Regexes;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Quantities;
 import io.lynse.query.logql.metric.Grouping;
@@ -286,7 +287,8 @@ final class SelectionParser {
             return new LabelFilter.Text(name, value -> values.contains(value) != negated, null);
         in.reset(start);
         Pattern regex = in.regex("(?s)");
-        return new LabelFilter.Text(name, value -> regex.matches(value) != negated, null);
+        return new LabelFilter.Text(
+                name, value -> Regexes.matcher(regex, value).matches() != negated, null);
     }
 
     private LabelFilter labelFilter() {
