@@ -96,18 +96,25 @@ final class CollectionReader {
                 (info, view) -> {
                     float[][] one = {query.vector()};
                     validateQuery(one[0], view.dimension());
-                    reserveMemory(
-                            new BatchPlan(1, Math.min(query.options().k(), view.counts().live())),
-                            memory);
-                    return searcher.search(
-                                    views.scope(view, query.options().where(), memory, deadline),
-                                    metric(info, query.options()),
-                                    index(info, query.options()),
-                                    one,
-                                    query.options(),
-                                    memory,
-                                    deadline)
-                            .getFirst();
+                    var plan =
+                            new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
+                    reserveMemory(plan, memory);
+                    Hits hits =
+                            searcher.search(
+                                            views.scope(
+                                                    view,
+                                                    query.options().where(),
+                                                    memory,
+                                                    deadline),
+                                            metric(info, query.options()),
+                                            index(info, query.options()),
+                                            one,
+                                            query.options(),
+                                            memory,
+                                            deadline)
+                                    .getFirst();
+                    memory.uncountHeap(plan.scratchBytes());
+                    return hits;
                 });
     }
 
@@ -124,15 +131,18 @@ final class CollectionReader {
         return views.withView(
                 id,
                 (info, view) -> {
-                    reserveMemory(
-                            new BatchPlan(1, Math.min(query.options().k(), view.counts().live())),
-                            memory);
-                    return namedVectors.search(
-                            views.scope(view, query.options().where(), memory, deadline),
-                            field,
-                            query,
-                            memory,
-                            deadline);
+                    var plan =
+                            new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
+                    reserveMemory(plan, memory);
+                    Hits hits =
+                            namedVectors.search(
+                                    views.scope(view, query.options().where(), memory, deadline),
+                                    field,
+                                    query,
+                                    memory,
+                                    deadline);
+                    memory.uncountHeap(plan.scratchBytes());
+                    return hits;
                 });
     }
 

@@ -6,6 +6,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.GroupHits;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.limit.TimeSlice;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.Deadline;
@@ -171,7 +172,9 @@ public final class SearchService {
     private static Result merge(
             List<GroupHits> groupHits, int queries, CollectionImage collection, int k) {
         var results = new ArrayList<Hits>(queries);
+        var slice = new TimeSlice(System::nanoTime);
         for (int query = 0; query < queries; query++) {
+            slice.pauseIfExpired();
             int row = query;
             results.add(
                     TopK.merge(

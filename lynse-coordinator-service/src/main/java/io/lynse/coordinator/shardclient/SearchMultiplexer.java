@@ -73,7 +73,7 @@ final class SearchMultiplexer {
     }
 
     /**
-     * Runs a search. If the current gRPC context is cancelled, only this search fails.
+     * Runs a search. If its query or the current gRPC context is cancelled, only this search fails.
      *
      * @return the reply, or empty if the search needs a call of its own
      * @throws LynseException the member's error for this search
@@ -89,7 +89,7 @@ final class SearchMultiplexer {
         }
         NumberedSearchResult result;
         try {
-            result = await(send(request, deadline));
+            result = await(send(request, deadline), deadline);
         } catch (StatusException failed) {
             if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) throw failed;
             unsupportedUntil = Deadline.after(UNSUPPORTED_RETRY);
@@ -102,14 +102,17 @@ final class SearchMultiplexer {
         };
     }
 
-    private CompletableFuture<NumberedSearchResult> send(SearchRequest request, Deadline deadline) {
+    private record SentSearch(
+            SharedSearchCall call, CompletableFuture<NumberedSearchResult> result) {}
+
+    private SentSearch send(SearchRequest request, Deadline deadline) {
         long window = deadline.atNanos() - Math.floorMod(deadline.atNanos(), WINDOW.toNanos());
         while (true) {
             SharedSearchCall call =
                     callsByWindow.computeIfAbsent(
                             window, _ -> newCall(window, new Deadline(window, deadline.clock())));
             CompletableFuture<NumberedSearchResult> result = call.send(request);
-            if (result != null) return result;
+            if (result != null) return new SentSearch(call, result);
             callsByWindow.remove(window, call);
         }
     }
@@ -136,22 +139,24 @@ final class SearchMultiplexer {
         }
     }
 
-    private static NumberedSearchResult await(CompletableFuture<NumberedSearchResult> result)
+    private NumberedSearchResult await(SentSearch search, Deadline deadline)
             throws StatusException, InterruptedException {
         Context context = Context.current();
-        Context.CancellationListener cancel =
-                _ ->
-                        result.completeExceptionally(
-                                Status.CANCELLED
-                                        .withDescription("the search was cancelled")
-                                        .asException());
+        Context.CancellationListener cancel = _ -> cancel(search);
         context.addListener(cancel, Runnable::run);
-        try {
-            return result.get();
+        try (var _ = deadline.control().onCancel(() -> cancel(search))) {
+            return search.result.get();
         } catch (ExecutionException failed) {
             throw Status.fromThrowable(failed).asException(Status.trailersFromThrowable(failed));
         } finally {
             context.removeListener(cancel);
         }
+    }
+
+    /** Waits for one window before it cancels the call, so that the short searches can finish. */
+    private void cancel(SentSearch search) {
+        Status cancelled = Status.CANCELLED.withDescription("the search was cancelled");
+        if (search.result.completeExceptionally(cancelled.asException()))
+            afterWindow.execute(search.call::cancelIfAbandoned);
     }
 }

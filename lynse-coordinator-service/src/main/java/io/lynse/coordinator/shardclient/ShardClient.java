@@ -34,7 +34,6 @@ import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
-import io.lynse.wire.v1.BatchSearchReply;
 import io.lynse.wire.v1.BatchSearchRequest;
 import io.lynse.wire.v1.CheckpointReply;
 import io.lynse.wire.v1.CheckpointRequest;
@@ -286,20 +285,15 @@ public final class ShardClient {
                         List.of(
                                 new BulkMessage.Part(
                                         BatchSearchRequest.VECTORS_FIELD_NUMBER, queries.data())));
-        BatchSearchReply reply =
-                calls.call(
-                        CallErrors.Kind.READ,
-                        () -> {
-                            ByteBuffer all =
-                                    NodeCalls.exchange(
-                                            calls.stub(deadline).batchSearch(), request, memory);
-                            memory.countHeap(
-                                    queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
-                            return BatchSearchReply.parseFrom(all);
-                        });
-        List<Hits> results =
-                calls.decode(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
-        return new GroupHits(results, reply.getHoldsTextIds());
+        return calls.call(
+                CallErrors.Kind.READ,
+                () -> {
+                    ByteBuffer all =
+                            NodeCalls.exchange(calls.stub(deadline).batchSearch(), request, memory);
+                    memory.countHeap(queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
+                    return BatchReplyReader.read(
+                            all, memory, hits -> calls.decode(hits, Wire::hits));
+                });
     }
 
     /**

@@ -59,6 +59,21 @@ final class SharedSearchCall extends ClientCall.Listener<NumberedSearchResult> {
         if (sent > 0) call.halfClose();
     }
 
+    /**
+     * Cancels the call if the member still runs a search whose caller has left. The protocol cannot
+     * cancel a single search, so the other unfinished searches get a result without an outcome, and
+     * are repeated on calls of their own.
+     */
+    synchronized void cancelIfAbandoned() {
+        if (pending.values().stream().noneMatch(CompletableFuture::isCompletedExceptionally))
+            return;
+        accepting = false;
+        pending.values()
+                .forEach(other -> other.complete(NumberedSearchResult.getDefaultInstance()));
+        pending.clear();
+        call.cancel("a search was cancelled", null);
+    }
+
     @Override
     public void onMessage(NumberedSearchResult result) {
         CompletableFuture<NumberedSearchResult> waiting = pending.remove(result.getNumber());

@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -13,6 +14,7 @@ import io.grpc.Status;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.MultiplexLimits;
 import io.lynse.wire.v1.Hits;
@@ -112,6 +114,37 @@ class SearchMultiplexerTest {
         assertFails(cancelled, Status.Code.CANCELLED);
         assertThat(other.call().context.isCancelled()).isFalse();
         assertSucceeds(other);
+    }
+
+    @Test
+    void aCancelledSearchEndsItsCallAndUnfinishedSearchesAreRepeated() throws Exception {
+        var query = new QueryControl();
+        RunningSearch cancelled = start(DEADLINE.controlledBy(query));
+        RunningSearch fast = start(DEADLINE);
+        RunningSearch slow = start(DEADLINE);
+
+        query.cancel(new LynseError.DeadlineExceeded("cancelled"));
+        assertFails(cancelled, Status.Code.CANCELLED);
+        assertSucceeds(fast);
+        await().until(() -> windowEnds.size() == 2);
+        windowEnds.forEach(Runnable::run);
+
+        assertThat(cancelled.call().cancelled).isTrue();
+        assertThat(slow.outcome.get()).isEmpty();
+    }
+
+    @Test
+    void aCancelledSearchThatFinishesSoonSparesTheCall() throws Exception {
+        var query = new QueryControl();
+        RunningSearch cancelled = start(DEADLINE.controlledBy(query));
+        RunningSearch slow = start(DEADLINE);
+        query.cancel(new LynseError.DeadlineExceeded("cancelled"));
+        await().until(() -> windowEnds.size() == 2);
+
+        cancelled.respond(NumberedSearchResult.newBuilder().setTooLarge(true));
+        windowEnds.forEach(Runnable::run);
+
+        assertSucceeds(slow);
     }
 
     @Test
@@ -216,6 +249,7 @@ class SearchMultiplexerTest {
         final long timeoutMillis;
         volatile @Nullable Listener<NumberedSearchResult> listener;
         volatile boolean halfClosed;
+        volatile boolean cancelled;
 
         RecordingCall(long timeoutMillis) {
             this.timeoutMillis = timeoutMillis;
@@ -235,6 +269,7 @@ class SearchMultiplexerTest {
 
         @Override
         public void cancel(@Nullable String message, @Nullable Throwable cause) {
+            cancelled = true;
             close(Status.CANCELLED);
         }
 

@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
+import io.lynse.model.QueryControl;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.MultiplexLimits;
 import io.lynse.wire.v1.NumberedSearch;
@@ -14,8 +15,8 @@ import io.lynse.wire.v1.SearchRequest;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Serves one {@code MultiplexSearch} call. Each search runs on its own thread, so a slow or failed
@@ -23,11 +24,15 @@ import java.util.function.Function;
  */
 final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+    private static final LynseError CANCELLED =
+            new LynseError.DeadlineExceeded("the search was cancelled");
 
     private final ServerCallStreamObserver<NumberedSearchResult> results;
     private final Executor executor;
-    private final Function<SearchRequest, SearchReply> handler;
+    private final BiFunction<SearchRequest, QueryControl, SearchReply> handler;
     private final Consumer<LynseError> errorListener;
+
+    private final QueryControl call = new QueryControl();
 
     // Guarded by this.
     private int received;
@@ -38,15 +43,17 @@ final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
     /**
      * Accepts the call.
      *
-     * @param handler runs one search, and may block
+     * @param handler runs one search until its control cancels it, and may block
      * @param errorListener receives the error of each failed search
      */
     MultiplexedSearches(
             StreamObserver<NumberedSearchResult> results,
             Executor executor,
-            Function<SearchRequest, SearchReply> handler,
+            BiFunction<SearchRequest, QueryControl, SearchReply> handler,
             Consumer<LynseError> errorListener) {
-        this.results = Replies.toleratingCancel(results);
+        this.results = (ServerCallStreamObserver<NumberedSearchResult>) results;
+        // After the caller has closed its side, only this handler learns of a cancellation.
+        this.results.setOnCancelHandler(() -> call.cancel(CANCELLED));
         this.executor = executor;
         this.handler = handler;
         this.errorListener = errorListener;
@@ -79,8 +86,10 @@ final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
 
     private void run(NumberedSearch search) {
         var result = NumberedSearchResult.newBuilder().setNumber(search.getNumber());
-        try {
-            SearchReply reply = handler.apply(search.getRequest());
+        // Each search has its own control, because the control also counts its CPU time.
+        var query = new QueryControl();
+        try (var _ = call.onCancel(() -> query.cancel(CANCELLED))) {
+            SearchReply reply = handler.apply(search.getRequest(), query);
             if (reply.getSerializedSize() > MultiplexLimits.REPLY_BYTES_MAX) {
                 result.setTooLarge(true);
             } else {

@@ -25,7 +25,7 @@ record PageHandlers(Engine engine, ReadCalls calls) {
                         collection,
                         Replies.decode("page", () -> PageWire.request(request)),
                         memory,
-                        Deadlines.current());
+                        Deadlines.untilCancelled());
         // The reply message holds a second copy of the attachments.
         memory.countHeap(page.attachments().stream().mapToLong(RowAttachments::bytes).sum());
         return PageWire.reply(page);
@@ -35,14 +35,14 @@ record PageHandlers(Engine engine, ReadCalls calls) {
         CollectionId collection = calls.readable(request.getFence(), request.getCollectionId());
         WholeRowRequest read = Replies.decode("rows", () -> WholeRowWire.request(request));
         return WholeRowWire.reply(
-                engine.readWholeRows(collection, read, memory, Deadlines.current()), memory);
+                engine.readWholeRows(collection, read, memory, Deadlines.untilCancelled()), memory);
     }
 
     CountRowsReply countRows(CountRowsRequest request, RequestMemory memory) {
         CollectionId collection = calls.readable(request.getFence(), request.getCollectionId());
         RowScope scope = Replies.decode("rows", () -> PageWire.scope(request.getRows()));
         return CountRowsReply.newBuilder()
-                .setCount(engine.count(collection, scope, memory, Deadlines.current()))
+                .setCount(engine.count(collection, scope, memory, Deadlines.untilCancelled()))
                 .build();
     }
 }

@@ -48,7 +48,7 @@ final class ReadCalls {
      * @throws LynseException if the fence rejects the read, or the id is invalid
      */
     CollectionId readable(ReadFence fence, long collection) {
-        member.read(Fences.fence(fence), Fences.consistency(fence), Deadlines.current());
+        member.read(Fences.fence(fence), Fences.consistency(fence), Deadlines.untilCancelled());
         return Replies.decode("collection_id", () -> new CollectionId(collection));
     }
 

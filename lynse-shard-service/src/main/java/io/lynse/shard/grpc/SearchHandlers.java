@@ -34,7 +34,7 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
         return new BulkMessage(
                 TextWire.statistics(
                         engine.textStatistics(
-                                collection, query(request), memory, Deadlines.current())));
+                                collection, query(request), memory, Deadlines.untilCancelled())));
     }
 
     BulkMessage searchText(SearchTextRequest request, RequestMemory memory) {
@@ -47,7 +47,8 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
                         : null;
         return reply(
                 collection,
-                engine.searchText(collection, query(request), global, memory, Deadlines.current()),
+                engine.searchText(
+                        collection, query(request), global, memory, Deadlines.untilCancelled()),
                 memory);
     }
 
@@ -60,7 +61,11 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
         return new BulkMessage(
                 AttachedVectorWire.statistics(
                         engine.sparseStatistics(
-                                collection, field(request), vector, memory, Deadlines.current())));
+                                collection,
+                                field(request),
+                                vector,
+                                memory,
+                                Deadlines.untilCancelled())));
     }
 
     BulkMessage searchSparse(SearchSparseRequest request, RequestMemory memory) {
@@ -77,7 +82,7 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
                         vector,
                         options(request.getOptions()),
                         memory,
-                        Deadlines.current()),
+                        Deadlines.untilCancelled()),
                 memory);
     }
 
@@ -95,7 +100,7 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
         return reply(
                 collection,
                 engine.searchVectorField(
-                        collection, request.getField(), query, memory, Deadlines.current()),
+                        collection, request.getField(), query, memory, Deadlines.untilCancelled()),
                 memory);
     }
 

@@ -6,6 +6,7 @@ import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.limit.TimeSlice;
 import io.lynse.memory.RequestMemory;
 import io.lynse.memory.RequestMemorySource;
 import io.lynse.metadata.LeaseEpoch;
@@ -194,7 +195,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     @Override
     public void search(SearchRequest request, StreamObserver<SearchReply> reply) {
         Replies.respond(
-                Replies.toleratingCancel(reply), () -> searchReply(request, Deadlines.current()));
+                Replies.toleratingCancel(reply),
+                () -> searchReply(request, Deadlines.untilCancelled()));
     }
 
     @Override
@@ -205,7 +207,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         return new MultiplexedSearches(
                 results,
                 executor,
-                request -> searchReply(request, deadline),
+                (request, query) -> searchReply(request, deadline.controlledBy(query)),
                 error -> staleEpochCounter.record(method, error));
     }
 
@@ -260,15 +262,17 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         queries,
                         SearchHandlers.options(request.getOptions()),
                         assembled.memory(),
-                        Deadlines.current());
-        // The reply message holds a second copy.
-        for (Hits hits : results)
+                        Deadlines.untilCancelled());
+
+        var reply = BatchSearchReply.newBuilder().setHoldsTextIds(holdsTextIds(collection));
+        var slice = new TimeSlice(System::nanoTime);
+        for (Hits hits : results) {
+            // The reply message holds a second copy.
             assembled.memory().countHeap(hits.size() * SearchHandlers.HIT_BYTES);
-        return new BulkMessage(
-                BatchSearchReply.newBuilder()
-                        .addAllResults(results.stream().map(Wire::hits).toList())
-                        .setHoldsTextIds(holdsTextIds(collection))
-                        .build());
+            reply.addResults(Wire.hits(hits));
+            slice.pauseIfExpired();
+        }
+        return new BulkMessage(reply.build());
     }
 
     @Override
@@ -286,7 +290,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         !request.getWithoutVectors(),
                         !request.getWithoutFields(),
                         memory,
-                        Deadlines.current()));
+                        Deadlines.untilCancelled()));
     }
 
     @Override

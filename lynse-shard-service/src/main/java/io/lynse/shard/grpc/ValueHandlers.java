@@ -23,7 +23,7 @@ record ValueHandlers(Engine engine, ReadCalls calls) {
                                 where,
                                 request.getLimit(),
                                 memory,
-                                Deadlines.current())));
+                                Deadlines.untilCancelled())));
     }
 
     BulkMessage readOrdered(ReadOrderedRequest request, RequestMemory memory) {
@@ -38,6 +38,6 @@ record ValueHandlers(Engine engine, ReadCalls calls) {
                                 where,
                                 request.getLimit(),
                                 memory,
-                                Deadlines.current())));
+                                Deadlines.untilCancelled())));
     }
 }

@@ -1,7 +1,9 @@
 package io.lynse.shard.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.model.RowId;
@@ -16,10 +18,12 @@ import io.lynse.wire.v1.SearchRequest;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Tests the call that carries several independent searches. */
 class MultiplexSearchIT extends PromotedShard {
@@ -60,6 +64,55 @@ class MultiplexSearchIT extends PromotedShard {
         assertRejectedWith(
                 LynseError.InvalidArgument.class,
                 () -> multiplex(Collections.nCopies(limit + 1, search(1, 1, 0))));
+    }
+
+    @Test
+    void cancellingACallStopsItsSearches() {
+        SearchRequest endless = endlessSearch();
+        try (Context.CancellableContext context = Context.current().withCancellation()) {
+            context.run(
+                    () -> {
+                        StreamObserver<NumberedSearch> call =
+                                shard.async()
+                                        .withDeadlineAfter(1, TimeUnit.HOURS)
+                                        .multiplexSearch(new RunningShard.Collector<>());
+                        call.onNext(NumberedSearch.newBuilder().setRequest(endless).build());
+                        call.onCompleted();
+                    });
+            awaitSearchRunning(true);
+        }
+
+        awaitSearchRunning(false);
+    }
+
+    @Test
+    void cancellingASeparateCallStopsItsSearch() {
+        SearchRequest endless = endlessSearch();
+        try (Context.CancellableContext context = Context.current().withCancellation()) {
+            context.run(
+                    () ->
+                            shard.async()
+                                    .withDeadlineAfter(1, TimeUnit.HOURS)
+                                    .search(endless, new RunningShard.Collector<>()));
+            awaitSearchRunning(true);
+        }
+
+        awaitSearchRunning(false);
+    }
+
+    /** Returns a search whose filter takes many minutes. */
+    private SearchRequest endlessSearch() {
+        Fields large = Fields.of(Map.of("text", "a".repeat(1 << 20)));
+        add(1, List.of(RowId.of(1)), new float[][] {{1, 0}}, List.of(large));
+        String like = "text LIKE '%" + "a".repeat(990) + "b'";
+        SearchRequest.Builder request = search(1, 1, 0).toBuilder();
+        request.getOptionsBuilder().setWhere(String.join(" OR ", Collections.nCopies(60, like)));
+        return request.build();
+    }
+
+    private void awaitSearchRunning(boolean running) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> (shard.budget.usedBytes() > 0) == running);
     }
 
     private static SearchRequest withoutFields(SearchRequest request) {
