@@ -73,9 +73,7 @@ public final class FilterTranslator {
     }
 
     private static Condition toCondition(Term term) {
-        if (term.operands() > CONDITIONS_MAX)
-            throw QdrantErrors.badRequest(
-                    "filter: a filter can have at most " + CONDITIONS_MAX + " conditions");
+        if (term.operands() > CONDITIONS_MAX) throw tooManyConditions();
         String text = term.text();
         if (text.length() > Condition.CHARS_MAX) throw tooLong();
         return new Condition(text);
@@ -86,6 +84,11 @@ public final class FilterTranslator {
         String text = idIn(ids).text();
         if (text.length() > Condition.CHARS_MAX) throw tooLong();
         return new Condition(text);
+    }
+
+    private static HttpRejection tooManyConditions() {
+        return QdrantErrors.badRequest(
+                "filter: a filter can have at most " + CONDITIONS_MAX + " conditions");
     }
 
     static HttpRejection tooLong() {
@@ -114,6 +117,7 @@ public final class FilterTranslator {
     }
 
     private List<Term> conditions(List<Common.Condition> conditions, int depth) {
+        int calls = 0;
         var terms = new ArrayList<Term>();
         for (Common.Condition condition : conditions) {
             Term term =
@@ -133,7 +137,11 @@ public final class FilterTranslator {
                         // Qdrant ignores an empty condition.
                         case CONDITIONONEOF_NOT_SET -> null;
                     };
-            if (term != null) terms.add(term);
+            if (term == null) continue;
+            // A text match has a term per word, so the terms can be far larger than the request.
+            calls += term.calls();
+            if (calls > CONDITIONS_MAX) throw tooManyConditions();
+            terms.add(term);
         }
         return terms;
     }

@@ -118,6 +118,21 @@ sealed interface Term {
         };
     }
 
+    /** Returns the number of operands that no enclosing term can merge. */
+    default int calls() {
+        return switch (this) {
+            case Constant _, OneOf _ -> 0;
+            case Call call -> 1 + calls(call.conditions());
+            case Not(Term term) -> term.calls();
+            case And(List<Term> terms) -> calls(terms);
+            case Or(List<Term> terms) -> calls(terms);
+        };
+    }
+
+    private static int calls(List<Term> terms) {
+        return terms.stream().mapToInt(term -> term.calls()).sum();
+    }
+
     private static int operands(List<Term> terms) {
         return terms.stream().mapToInt(term -> term.operands()).sum();
     }

@@ -17,6 +17,7 @@ import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.Call;
+import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
@@ -35,6 +36,7 @@ import io.qdrant.client.grpc.Points.ScrollResponse;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,12 +125,18 @@ public final class PointReads {
                         projection,
                         call);
         ScrollResponse.Builder response = ScrollResponse.newBuilder();
-        for (OrderedId each : ordered) {
-            RetrievedPoint point = points.get(each.id());
-            if (point != null)
-                response.addResult(
-                        point.toBuilder().setOrderValue(Orderings.toValue(each.value())));
-        }
+        var used = new HashSet<RowId>();
+        Computations.forEach(
+                call,
+                ordered,
+                each -> {
+                    RetrievedPoint point = points.get(each.id());
+                    if (point == null) return;
+                    // The response repeats a point for each of its values.
+                    if (!used.add(each.id())) charged(point, call);
+                    response.addResult(
+                            point.toBuilder().setOrderValue(Orderings.toValue(each.value())));
+                });
         return response.build();
     }
 
@@ -178,8 +186,10 @@ public final class PointReads {
                                         call.reading(),
                                         call.deadline());
                 from = rows.size() > wanted ? rows.getLast().id() : null;
-                for (WholeRow row : rows.subList(0, Math.min(wanted, rows.size())))
-                    response.addResult(charged(projection.point(row), call));
+                Computations.forEach(
+                        call,
+                        rows.subList(0, Math.min(wanted, rows.size())),
+                        row -> response.addResult(charged(projection.point(row), call)));
             }
         } while (from != null && response.getResultCount() < limit);
         if (from != null) response.setNextPageOffset(PointIds.toPointId(from));
@@ -264,7 +274,7 @@ public final class PointReads {
         for (int start = 0; start < ids.size(); start += PAGE_ROWS) {
             Ids part = Ids.of(ids.subList(start, Math.min(ids.size(), start + PAGE_ROWS)));
             try (RequestMemory page = call.memory().sibling()) {
-                for (WholeRow row :
+                List<WholeRow> rows =
                         backend.filters()
                                 .retrieve(
                                         schema.name(),
@@ -273,9 +283,11 @@ public final class PointReads {
                                         projection.needsVectors(),
                                         page,
                                         call.reading(),
-                                        call.deadline())) {
-                    points.put(row.id(), charged(projection.point(row), call));
-                }
+                                        call.deadline());
+                Computations.forEach(
+                        call,
+                        rows,
+                        row -> points.put(row.id(), charged(projection.point(row), call)));
             }
         }
         return points;

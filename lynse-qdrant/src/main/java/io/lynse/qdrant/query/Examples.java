@@ -1,17 +1,24 @@
 package io.lynse.qdrant.query;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** The vectors of a recommendation, all of one space, and the formulas of Qdrant's strategies. */
 record Examples(List<VectorData> positive, List<VectorData> negative) {
+    /** A map entry with its boxed key and value, and the component of the result. */
+    private static final long SPARSE_SUM_BYTES = 96;
+
     Examples {
         positive = List.copyOf(positive);
         negative = List.copyOf(negative);
@@ -50,8 +57,22 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
         return new VectorData.Sparse(SparseVector.keepingZeros(indices, values));
     }
 
+    /** Returns an upper bound for the heap that {@link #average} needs. */
+    long averageBytes() {
+        Set<VectorData> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+        distinct.addAll(positive);
+        distinct.addAll(negative);
+        long components = 0;
+        for (VectorData example : distinct) {
+            if (example instanceof VectorData.Sparse(SparseVector values))
+                components += values.size();
+        }
+        return SPARSE_SUM_BYTES * components;
+    }
+
     private static void addDense(List<VectorData> vectors, double weight, double[] sum) {
         for (VectorData vector : vectors) {
+            ComputePool.checkpoint();
             float[] values = ((VectorData.Dense) vector).values();
             if (values.length != sum.length) {
                 throw QdrantErrors.wrongInput(
@@ -66,6 +87,7 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
 
     private static void addSparse(List<VectorData> vectors, double weight, Map<Long, Double> sum) {
         for (VectorData vector : vectors) {
+            ComputePool.checkpoint();
             SparseVector values = ((VectorData.Sparse) vector).values();
             for (int i = 0; i < values.size(); i++)
                 sum.merge(values.index(i), weight * values.value(i), Double::sum);

@@ -1,5 +1,6 @@
 package io.lynse.qdrant.query;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.model.RowId;
 
 import java.util.HashMap;
@@ -11,12 +12,15 @@ final class Fusions {
     /** DBSF maps this many standard deviations on each side of the mean to the range 0 to 1. */
     private static final int DEVIATIONS = 3;
 
+    private static final int COMPARISONS_PER_CHECKPOINT = 1 << 14;
+
     private Fusions() {}
 
     /** Applies reciprocal rank fusion. A weight divides the ranks of its list. */
     static List<Hit> byRank(List<List<Hit>> lists, long k, List<Float> weights) {
         Map<RowId, Float> sums = new HashMap<>();
         for (int list = 0; list < lists.size(); list++) {
+            ComputePool.checkpoint();
             float weight = weights.get(list);
             int rank = 0;
             for (Hit hit : lists.get(list)) {
@@ -35,6 +39,7 @@ final class Fusions {
     static List<Hit> byScore(List<List<Hit>> lists) {
         Map<RowId, Float> sums = new HashMap<>();
         for (List<Hit> hits : lists) {
+            ComputePool.checkpoint();
             double mean = hits.stream().mapToDouble(Hit::score).average().orElse(0);
             double squares =
                     hits.stream().mapToDouble(hit -> Math.pow(hit.score() - mean, 2)).sum();
@@ -48,9 +53,15 @@ final class Fusions {
     }
 
     private static List<Hit> ranked(Map<RowId, Float> scores) {
+        var comparisons = new int[1];
         return scores.entrySet().stream()
                 .map(entry -> new Hit(entry.getKey(), Similarity.finite(entry.getValue())))
-                .sorted(Hit.HIGHEST_FIRST)
+                .sorted(
+                        (a, b) -> {
+                            if (++comparisons[0] % COMPARISONS_PER_CHECKPOINT == 0)
+                                ComputePool.checkpoint();
+                            return Hit.HIGHEST_FIRST.compare(a, b);
+                        })
                 .toList();
     }
 }

@@ -5,11 +5,13 @@ import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.model.Call;
+import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +31,7 @@ final class GroupRunner {
     private final Schema schema;
     private final Call call;
     private final Grouping grouping;
+    private long roundBytes;
 
     GroupRunner(Backend backend, Limits limits, Schema schema, Call call, Grouping grouping) {
         this.backend = backend;
@@ -49,12 +52,23 @@ final class GroupRunner {
     /** Gives the groups of the whole ranking: first finds their keys, and then fills them. */
     private Map<Object, List<Hit>> byNarrowing(Stage stage) {
         int hits = capped(2L * grouping.limit() * grouping.size());
-        Round first = round(stage, hits);
-        Map<Object, List<Hit>> groups = grouping.collect(first.members(), _ -> true);
-        if (first.isLast()) return groups;
+        var groups = new LinkedHashMap<Object, List<Hit>>();
+        if (firstRound(stage, hits, groups)) return groups;
         findKeys(stage, hits, groups);
         fill(stage, hits, groups);
         return groups;
+    }
+
+    /** Adds the groups of the first round, and returns whether it was the last round. */
+    private boolean firstRound(Stage stage, int hits, Map<Object, List<Hit>> groups) {
+        Round first = round(stage, hits);
+        groups.putAll(collect(first.members(), _ -> true));
+        return first.isLast();
+    }
+
+    private Map<Object, List<Hit>> collect(
+            List<Grouping.Member> ranking, Predicate<Object> wanted) {
+        return Computations.run(call, () -> grouping.collect(ranking, wanted));
     }
 
     private void findKeys(Stage stage, int firstHits, Map<Object, List<Hit>> groups) {
@@ -63,8 +77,7 @@ final class GroupRunner {
             int before = groups.size();
             Round round = round(withOtherKey(stage, groups.keySet()), hits);
             for (Object key :
-                    grouping.collect(round.members(), other -> !groups.containsKey(other))
-                            .keySet()) {
+                    collect(round.members(), other -> !groups.containsKey(other)).keySet()) {
                 if (groups.size() < grouping.limit()) groups.put(key, List.of());
             }
             if (round.isLast()) return;
@@ -82,7 +95,7 @@ final class GroupRunner {
                         .collect(Collectors.toCollection(HashSet::new));
         while (!open.isEmpty()) {
             Round round = round(stage.and(FilterTranslator.anyIn(grouping.field(), open)), hits);
-            groups.putAll(grouping.collect(round.members(), open::contains));
+            groups.putAll(collect(round.members(), open::contains));
             if (round.isLast()) return;
             if (!open.removeIf(isFull)) hits = doubled(hits);
         }
@@ -108,14 +121,17 @@ final class GroupRunner {
                                                     Math.max(limit, capped((long) limit * factor))),
                                     hits)
                             .members();
-            groups = grouping.collect(members, _ -> true);
+            groups = collect(members, _ -> true);
             if (grouping.isComplete(groups) || members.size() == previous) break;
             previous = members.size();
         }
         return groups;
     }
 
+    /** Runs the query once, and releases the memory of the previous round. */
     private Round round(Stage stage, int limit) {
+        call.memory().uncountHeap(roundBytes);
+        roundBytes = 0;
         try (RequestMemory memory = call.memory().sibling()) {
             Call step = call.with(memory);
             List<Hit> hits =
@@ -125,10 +141,14 @@ final class GroupRunner {
             new PointReader(backend, schema, step)
                     .withFields(
                             hits,
-                            (hit, fields) ->
-                                    members.add(
-                                            new Grouping.Member(
-                                                    hit.withoutFields(), grouping.keysOf(fields))));
+                            (hit, fields) -> {
+                                var member =
+                                        new Grouping.Member(
+                                                hit.withoutFields(), grouping.keysOf(fields));
+                                call.memory().countHeap(member.heapBytes());
+                                roundBytes += member.heapBytes();
+                                members.add(member);
+                            });
             return new Round(members, hits.size() < limit);
         }
     }

@@ -1,5 +1,6 @@
 package io.lynse.qdrant.query;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.model.RowId;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.Fields;
@@ -35,7 +36,22 @@ record Grouping(String field, KeyPath path, int limit, int size) {
     private static final int SIZE_DEFAULT = 3;
 
     /** A hit with the keys of all groups that it belongs to. */
-    record Member(Hit hit, Set<Object> keys) {}
+    record Member(Hit hit, Set<Object> keys) {
+        /** Covers a key in the set, and the group that it may start. */
+        private static final long KEY_BYTES = 192;
+
+        long heapBytes() {
+            long bytes = Hit.HEAP_BYTES;
+            for (Object key : keys) {
+                bytes +=
+                        KEY_BYTES
+                                + (key instanceof String text
+                                        ? (long) text.length() * Character.BYTES
+                                        : 0);
+            }
+            return bytes;
+        }
+    }
 
     static Grouping of(QueryPointGroups request) {
         long limit = request.hasLimit() ? request.getLimit() : Planner.DEFAULT_LIMIT;
@@ -93,6 +109,7 @@ record Grouping(String field, KeyPath path, int limit, int size) {
         var groups = new LinkedHashMap<Object, List<Hit>>();
         var seen = new HashSet<RowId>();
         for (Member member : ranking) {
+            ComputePool.checkpoint();
             // An ordering by value returns a point once for each of its values.
             if (!seen.add(member.hit().id())) continue;
             for (Object key : member.keys()) {

@@ -9,6 +9,8 @@ import java.util.List;
 
 /** Selects points by maximal marginal relevance (MMR). */
 final class MarginalRelevance {
+    private static final int CANDIDATES_PER_STEP = 256;
+
     record Candidate(Hit hit, VectorData vector) {}
 
     private MarginalRelevance() {}
@@ -17,7 +19,8 @@ final class MarginalRelevance {
      * Returns hits in the order of their selection, with their original scores. The first is the
      * most relevant one. If candidates are equally good, the earlier one is selected.
      *
-     * @param beforeStep runs before each selection, and may throw to end a long computation
+     * @param beforeStep runs before each selection and during it, and may throw to end a long
+     *     computation
      */
     static List<Hit> select(
             Scoring.Diverse query, List<Candidate> candidates, int limit, Runnable beforeStep) {
@@ -35,10 +38,10 @@ final class MarginalRelevance {
         List<Hit> selected = new ArrayList<>();
         VectorData latest = null;
         while (selected.size() < Math.min(limit, count)) {
-            beforeStep.run();
             int best = -1;
             double bestGain = 0;
             for (int i = 0; i < count; i++) {
+                if (i % CANDIDATES_PER_STEP == 0) beforeStep.run();
                 if (taken[i]) continue;
                 double gain = relevance[i];
                 if (latest != null) {

@@ -45,6 +45,9 @@ final class Planner {
 
         /** Returns the points that exist, with their vectors. */
         List<WholeRow> points(Schema collection, List<RowId> ids);
+
+        /** Computes the {@linkplain Examples#average average} within the limits of the request. */
+        VectorData average(Examples examples);
     }
 
     private final Schema schema;
@@ -261,7 +264,7 @@ final class Planner {
                     throw QdrantErrors.wrongInput(
                             "Positive vectors should not be empty with `average` strategy");
                 }
-                yield nearest(space, examples.average(), request.getParams());
+                yield nearest(space, lookup.average(examples), request.getParams());
             }
             case BestScore, SumScores ->
                     new Scoring.ByExamples(

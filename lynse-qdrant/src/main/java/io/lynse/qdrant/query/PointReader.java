@@ -10,6 +10,7 @@ import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.model.field.Fields;
 import io.lynse.qdrant.model.Call;
+import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorSpace;
@@ -29,7 +30,10 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Reads the points of one collection in pages, so that only one page is in memory at a time. */
+/**
+ * Reads the points of one collection in pages, so that only one page is in memory at a time. The
+ * visitors run as {@link Computations}.
+ */
 record PointReader(Backend backend, Schema schema, Call call) {
     private static final int ID_PAGE_ROWS = 10_000;
     private static final int PAGE_ROWS_MAX = 1_000;
@@ -65,11 +69,10 @@ record PointReader(Backend backend, Schema schema, Call call) {
                                         memory,
                                         call.reading(),
                                         call.deadline());
-                for (WholeRow row : page) {
-                    if (remaining == 0 || row.id().equals(last)) continue;
-                    visitor.accept(row);
-                    remaining--;
-                }
+                int from = !page.isEmpty() && page.getFirst().id().equals(last) ? 1 : 0;
+                int count = (int) Math.min(remaining, page.size() - from);
+                Computations.forEach(call, page.subList(from, from + count), visitor);
+                remaining -= count;
                 if (page.size() < wanted) return;
                 last = page.getLast().id();
             }
@@ -101,10 +104,13 @@ record PointReader(Backend backend, Schema schema, Call call) {
                                         call.deadline())) {
                     rows.put(row.id(), row);
                 }
-                for (Hit hit : page) {
-                    WholeRow row = rows.get(hit.id());
-                    if (row != null) visitor.accept(hit, row);
-                }
+                Computations.forEach(
+                        call,
+                        page,
+                        hit -> {
+                            WholeRow row = rows.get(hit.id());
+                            if (row != null) visitor.accept(hit, row);
+                        });
             }
         }
     }
@@ -114,7 +120,8 @@ record PointReader(Backend backend, Schema schema, Call call) {
         if (hits.stream().anyMatch(hit -> hit.fields() == null)) {
             retrieve(hits, true, false, (hit, row) -> visitor.accept(hit, row.fields()));
         } else {
-            hits.forEach(hit -> visitor.accept(hit, Objects.requireNonNull(hit.fields())));
+            Computations.forEach(
+                    call, hits, hit -> visitor.accept(hit, Objects.requireNonNull(hit.fields())));
         }
     }
 
@@ -138,7 +145,7 @@ record PointReader(Backend backend, Schema schema, Call call) {
                     (hit, fields) ->
                             points.add(scoredPoint(hit, projection.payload(fields), null)));
         } else {
-            hits.forEach(hit -> points.add(scoredPoint(hit, Map.of(), null)));
+            Computations.forEach(call, hits, hit -> points.add(scoredPoint(hit, Map.of(), null)));
         }
         return points;
     }

@@ -2,14 +2,17 @@ package io.lynse.qdrant.query;
 
 import io.lynse.backend.Backend;
 import io.lynse.http.limit.Limits;
+import io.lynse.http.limit.TimeSlice;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
+import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.Schema;
+import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.point.Projection;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.Points.BatchResult;
@@ -37,7 +40,9 @@ import io.qdrant.client.grpc.Points.SearchPoints;
 import io.qdrant.client.grpc.Points.SearchResponse;
 import io.qdrant.client.grpc.Points.WithLookup;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,18 +146,17 @@ public final class Queries {
         return schemas.with(
                 collection,
                 call,
-                schema ->
-                        requests.stream()
-                                .map(
-                                        request ->
-                                                BatchResult.newBuilder()
-                                                        .addAllResult(
-                                                                run(
-                                                                        convert.apply(request),
-                                                                        schema,
-                                                                        call))
-                                                        .build())
-                                .toList());
+                schema -> {
+                    List<BatchResult> results = new ArrayList<>(requests.size());
+                    // A small query never leaves the request's thread.
+                    var slice = new TimeSlice(System::nanoTime);
+                    for (Q request : requests) {
+                        List<ScoredPoint> points = run(convert.apply(request), schema, call);
+                        results.add(BatchResult.newBuilder().addAllResult(points).build());
+                        slice.pauseIfExpired();
+                    }
+                    return results;
+                });
     }
 
     private List<ScoredPoint> run(QueryPoints request, Schema schema, Call call) {
@@ -195,13 +199,22 @@ public final class Queries {
                 new PointReader(backend, schema, call).scoredPoints(all, projection))
             points.putIfAbsent(point.getId(), point);
         GroupsResult.Builder result = GroupsResult.newBuilder();
-        groups.forEach(
-                (key, hits) -> {
+        var used = new HashSet<PointId>();
+        Computations.forEach(
+                call,
+                List.copyOf(groups.entrySet()),
+                entry -> {
+                    Object key = entry.getKey();
                     PointGroup.Builder group = PointGroup.newBuilder().setId(Grouping.toId(key));
-                    hits.stream()
+                    entry.getValue().stream()
                             .map(hit -> points.get(PointIds.toPointId(hit.id())))
                             .filter(Objects::nonNull)
                             .forEach(group::addHits);
+                    // The response repeats a point for each of its groups.
+                    for (ScoredPoint hit : group.getHitsList()) {
+                        if (!used.add(hit.getId()))
+                            call.memory().countHeap(hit.getSerializedSize());
+                    }
                     RetrievedPoint lookup = related.get(key);
                     if (lookup != null) group.setLookup(lookup);
                     if (group.getHitsCount() > 0) result.addGroups(group);
@@ -249,6 +262,14 @@ public final class Queries {
             @Override
             public Schema collection(String name) {
                 return schemas.loadReferenced(name, call);
+            }
+
+            @Override
+            public VectorData average(Examples examples) {
+                try (RequestMemory memory = call.memory().sibling()) {
+                    memory.countHeap(examples.averageBytes());
+                    return Computations.run(call, examples::average);
+                }
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.backend.Backend;
+import io.lynse.compute.ComputePool;
 import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Condition;
@@ -13,6 +14,7 @@ import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.SparseWeighting;
 import io.lynse.model.field.Fields;
 import io.lynse.qdrant.model.Call;
+import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
@@ -20,11 +22,14 @@ import io.lynse.qdrant.model.VectorSpace;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -56,6 +61,9 @@ final class StageRunner {
         for (Stage prefetch : stage.prefetches())
             sources.add(run(prefetch.and(stage.where()), false));
         int limit = bounded(stage.limit());
+        // Fusing or ranking the results of the prefetches builds a table of all their ids.
+        long tableBytes = Hit.HEAP_BYTES * sources.stream().mapToLong(List::size).sum();
+        call.memory().countHeap(tableBytes);
         List<Hit> hits =
                 switch (stage.scoring()) {
                     case Scoring.ById _ -> firstById(stage.where(), limit);
@@ -67,11 +75,15 @@ final class StageRunner {
                     case Scoring.Diverse diverse -> diverse(stage, diverse, sources, limit);
                     case Scoring.ByExamples query -> byExamples(stage, query, sources, limit);
                     case Scoring.RankFusion(long k, List<Float> weights) ->
-                            cutFused(Fusions.byRank(sources, k, weights), stage.threshold(), limit);
+                            fuse(
+                                    () -> Fusions.byRank(sources, k, weights),
+                                    stage.threshold(),
+                                    limit);
                     case Scoring.ScoreFusion _ ->
-                            cutFused(Fusions.byScore(sources), stage.threshold(), limit);
+                            fuse(() -> Fusions.byScore(sources), stage.threshold(), limit);
                 };
         requireWithinTopK("limit", stage.limit(), hits);
+        call.memory().uncountHeap(tableBytes);
         call.memory().countHeap(hits.size() * Hit.HEAP_BYTES);
         return hits;
     }
@@ -93,7 +105,8 @@ final class StageRunner {
             Function<@Nullable Condition, List<Hit>> ranking) {
         if (sources.isEmpty()) return ranking.apply(stage.where());
         List<Hit> best = List.of();
-        for (Condition part : Conditions.hasIdInParts(distinctIds(sources))) {
+        for (Condition part :
+                Computations.run(call, () -> Conditions.hasIdInParts(distinctIds(sources)))) {
             best =
                     Stream.concat(best.stream(), ranking.apply(part).stream())
                             .sorted(Scoring.order(stage.scoring()))
@@ -104,7 +117,12 @@ final class StageRunner {
     }
 
     private static List<RowId> distinctIds(List<List<Hit>> sources) {
-        return sources.stream().flatMap(List::stream).map(Hit::id).distinct().toList();
+        var ids = new LinkedHashSet<RowId>();
+        for (List<Hit> hits : sources) {
+            ComputePool.checkpoint();
+            for (Hit hit : hits) ids.add(hit.id());
+        }
+        return List.copyOf(ids);
     }
 
     private List<Hit> nearest(
@@ -190,8 +208,8 @@ final class StageRunner {
     }
 
     /** Qdrant's threshold is inclusive for fused scores only. */
-    private static List<Hit> cutFused(List<Hit> hits, @Nullable Float threshold, int limit) {
-        return hits.stream()
+    private List<Hit> fuse(Supplier<List<Hit>> fusion, @Nullable Float threshold, int limit) {
+        return Computations.run(call, fusion).stream()
                 .takeWhile(hit -> threshold == null || hit.score() >= threshold)
                 .limit(limit)
                 .toList();
@@ -215,7 +233,11 @@ final class StageRunner {
                         memory.countHeap(heapBytes(vector));
                         candidates.add(new MarginalRelevance.Candidate(hit, vector));
                     });
-            return MarginalRelevance.select(query, candidates, limit, reader::checkDeadline);
+            return Computations.run(
+                    call,
+                    () ->
+                            MarginalRelevance.select(
+                                    query, candidates, limit, ComputePool::checkpoint));
         }
     }
 
@@ -233,7 +255,6 @@ final class StageRunner {
         Examples examples = query.examples().map(example -> weigh(example, space));
         ToDoubleFunction<WholeRow> scorer =
                 row -> {
-                    reader.checkDeadline();
                     VectorData vector = Similarity.vectorOf(row, space);
                     if (vector == null) return Double.NaN;
                     return query.sums()
@@ -287,14 +308,18 @@ final class StageRunner {
 
     /** The points with the highest random scores are a uniform sample. */
     private List<Hit> sample(@Nullable Condition where, List<List<Hit>> sources, int limit) {
-        ToDoubleFunction<Object> random = _ -> ThreadLocalRandom.current().nextDouble();
+        ToDoubleFunction<WholeRow> random = _ -> ThreadLocalRandom.current().nextDouble();
         Stream<Hit> shuffled =
                 sources.isEmpty()
-                        ? highest(where, limit, false, random::applyAsDouble).stream()
-                        : distinctIds(sources).stream()
-                                .map(id -> new Hit(id, (float) random.applyAsDouble(id)))
-                                .sorted(Hit.HIGHEST_FIRST);
+                        ? highest(where, limit, false, random).stream()
+                        : Computations.run(call, () -> shuffledHits(sources)).stream();
         return shuffled.limit(limit).map(hit -> new Hit(hit.id(), Hit.UNSCORED)).toList();
+    }
+
+    private static List<Hit> shuffledHits(List<List<Hit>> sources) {
+        var ids = new ArrayList<>(distinctIds(sources));
+        Collections.shuffle(ids, ThreadLocalRandom.current());
+        return ids.stream().map(id -> new Hit(id, Hit.UNSCORED)).toList();
     }
 
     private List<Hit> firstById(@Nullable Condition where, int limit) {

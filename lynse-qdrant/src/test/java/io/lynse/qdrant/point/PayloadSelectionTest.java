@@ -3,7 +3,9 @@ package io.lynse.qdrant.point;
 import static io.lynse.qdrant.model.Fixtures.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.http.error.HttpRejection;
 import io.qdrant.client.grpc.Points.WithPayloadSelector;
 
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 class PayloadSelectionTest {
+
+    @Test
+    void limitsTheSizeOfThePaths() {
+        var selector = WithPayloadSelector.newBuilder();
+        for (int i = 0; i <= PayloadSelection.SEGMENTS_MAX; i++)
+            selector.getIncludeBuilder().addFields("key" + i);
+
+        assertThatThrownBy(() -> PayloadSelection.of(selector.build()))
+                .isInstanceOf(HttpRejection.class);
+    }
+
     private static final Map<String, Object> PAYLOAD =
             new TreeMap<>(Map.of("a", 1, "o", pair(), "l", List.of(pair())));
 

@@ -15,6 +15,7 @@ import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.Fields;
 import io.lynse.qdrant.model.Schema;
+import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Points.QueryPoints;
@@ -40,6 +41,11 @@ class PlannerTest {
                     Map.of("", plane(Distance.Cosine), "s", new VectorSpace.Sparse("s", false)),
                     Map.of(),
                     false);
+        }
+
+        @Override
+        public VectorData average(Examples examples) {
+            return examples.average();
         }
 
         @Override

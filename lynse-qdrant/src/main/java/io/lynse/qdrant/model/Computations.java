@@ -1,0 +1,51 @@
+package io.lynse.qdrant.model;
+
+import io.lynse.compute.ComputePool;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs the work that this API does on the results of the backend: scoring, fusion, grouping and
+ * building points. Short work stays on the request's thread, and long work moves to a pool. The
+ * work must not call the backend, because a key's scope is bound to the request's thread.
+ */
+public final class Computations {
+
+    private static final int QUEUE_MAX = 1_024;
+
+    /** One pool serves the process, like its cores. It has no threads until work is long. */
+    private static final ComputePool POOL =
+            new ComputePool("lynse-qdrant-", Runtime.getRuntime().availableProcessors(), QUEUE_MAX);
+
+    private Computations() {}
+
+    /**
+     * Runs a computation, with the errors of {@link ComputePool#invokeAll}.
+     *
+     * @param work calls {@link ComputePool#checkpoint}, and has no side effects, because it may
+     *     restart
+     */
+    public static <T> T run(Call call, Supplier<T> work) {
+        return POOL.invokeShort(call.memory(), call.deadline(), work::get);
+    }
+
+    /**
+     * Visits each item once, in order. The work can stop, pause or move to the pool between items.
+     *
+     * @param visitor must not reach a checkpoint
+     */
+    public static <T> void forEach(Call call, List<T> items, Consumer<T> visitor) {
+        var remaining = items.iterator();
+        run(
+                call,
+                () -> {
+                    while (remaining.hasNext()) {
+                        ComputePool.checkpoint();
+                        visitor.accept(remaining.next());
+                    }
+                    return items;
+                });
+    }
+}
