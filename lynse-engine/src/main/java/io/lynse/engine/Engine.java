@@ -19,6 +19,7 @@ import io.lynse.model.CollectionStats;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
+import io.lynse.model.Ids;
 import io.lynse.model.OrderedId;
 import io.lynse.model.Query;
 import io.lynse.model.RequestId;
@@ -65,6 +66,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The storage and search engine of one node. Thread-safe, including for virtual threads. Methods
@@ -252,6 +254,23 @@ public final class Engine implements AutoCloseable {
             return CompletableFuture.failedFuture(inQuarantine);
         }
         return store.submit(epoch, entry);
+    }
+
+    /**
+     * Runs the submission of an entry that tests rows with a filter, once the filter is known to be
+     * valid and not too slow for the apply thread. Blocks.
+     *
+     * @param ids the rows that the entry tests
+     * @throws LynseException InvalidArgument, Overloaded or DeadlineExceeded; nothing was submitted
+     */
+    public CompletableFuture<ApplyResult> submitFiltered(
+            CollectionId id,
+            Ids ids,
+            Condition where,
+            RequestMemory memory,
+            Deadline deadline,
+            Supplier<CompletableFuture<ApplyResult>> submission) {
+        return dataset().writeFilters.submit(id, ids, where, memory, deadline, submission);
     }
 
     /** Decodes and submits an entry. See {@link #submit(Epoch, ParsedEntry)}. */

@@ -47,6 +47,7 @@ final class VectorDataset implements Dataset {
 
     final OpenCollections collections;
     final CollectionReader reads;
+    final WriteFilterGuard writeFilters;
     final CodeIndexer codeIndexer;
     private final EngineResources resources;
     private final FlushScheduler flushes;
@@ -75,11 +76,9 @@ final class VectorDataset implements Dataset {
                         indexing,
                         settings.verifyOnOpenBytes());
         updates = new CollectionUpdates(collections, catalog);
-        reads =
-                new CollectionReader(
-                        new ViewRunner(updates::catalog, collections, resources),
-                        collections,
-                        resources);
+        var views = new ViewRunner(updates::catalog, collections, resources);
+        reads = new CollectionReader(views, collections, resources);
+        writeFilters = new WriteFilterGuard(views);
         fieldIndexer =
                 new BackgroundFieldIndexer(
                         () ->

@@ -5,6 +5,7 @@ import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
+import io.lynse.engine.filter.Filter;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.ReadView;
@@ -61,6 +62,17 @@ final class ViewRunner {
         memory.countHeap(parseBytes + bitsetBytes);
         try {
             return runOnPool(view, memory, deadline, () -> filters.select(view, where, deadline));
+        } finally {
+            memory.uncountHeap(parseBytes);
+        }
+    }
+
+    /** Parses a filter on the pool. */
+    Filter parse(Condition where, RequestMemory memory, Deadline deadline) {
+        long parseBytes = CONDITION_BYTES_PER_CHAR * where.text().length();
+        memory.countHeap(parseBytes);
+        try {
+            return pool.invoke(memory, deadline, () -> Filter.of(where));
         } finally {
             memory.uncountHeap(parseBytes);
         }

@@ -56,7 +56,7 @@ public final class ComputePool implements AutoCloseable {
     private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
 
     /** RE2/J recurses once per instruction of a pattern. Unused stack takes no memory. */
-    private static final long STACK_BYTES = 8 << 20;
+    public static final long STACK_BYTES = 8 << 20;
 
     /** A short task that takes longer is probably reading from disk or running uncompiled code. */
     static final Duration SHORT_TIME_MAX = Duration.ofMillis(10);

@@ -18,6 +18,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.AttachmentRules;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -148,16 +150,50 @@ public final class AttachmentWriteService {
             CollectionImage collection, Ids ids, Condition where, Deadline deadline) {
         if (ids.size() == 0) return 0;
         List<PartOutcome> outcomes =
-                writes.sendParts(
-                        partition(collection, ids, where.formatLevel(), deadline),
-                        _ -> writes.randomRequestId(),
-                        (part, request) ->
-                                OutgoingEntry.deleteMatching(
-                                        collection.id(), ids.pick(part.rows()), where, request),
-                        RequestMemory.unbounded(),
-                        deadline);
+                sendDeleteMatching(collection, ids, where, deadline).stream()
+                        .map(
+                                outcome ->
+                                        repeatIfCostly(
+                                                outcome,
+                                                ids,
+                                                part -> {
+                                                    List<PartOutcome> repeated =
+                                                            sendDeleteMatching(
+                                                                    collection,
+                                                                    part,
+                                                                    where,
+                                                                    deadline);
+                                                    WriteService.throwIfFailed(repeated, part);
+                                                    return repeated.getFirst().changed();
+                                                }))
+                        .toList();
         WriteService.throwIfFailed(outcomes, ids);
         return outcomes.stream().mapToLong(PartOutcome::changed).sum();
+    }
+
+    /** Repeats only the rows of the group that refused them, so that the count stays exact. */
+    private static PartOutcome repeatIfCostly(
+            PartOutcome outcome, Ids ids, ToLongFunction<Ids> write) {
+        LynseError error = outcome.error();
+        if (error == null || !CostlyFilter.isRefusal(error)) return outcome;
+        try {
+            long changed = CostlyFilter.writeInParts(ids.pick(outcome.part().rows()), write);
+            return new PartOutcome(outcome.part(), null, changed);
+        } catch (LynseException failed) {
+            return new PartOutcome(outcome.part(), failed.error());
+        }
+    }
+
+    private List<PartOutcome> sendDeleteMatching(
+            CollectionImage collection, Ids ids, Condition where, Deadline deadline) {
+        return writes.sendParts(
+                partition(collection, ids, where.formatLevel(), deadline),
+                _ -> writes.randomRequestId(),
+                (part, request) ->
+                        OutgoingEntry.deleteMatching(
+                                collection.id(), ids.pick(part.rows()), where, request),
+                RequestMemory.unbounded(),
+                deadline);
     }
 
     public void writeBlob(

@@ -254,6 +254,16 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
     }
 
     @Test
+    void aDeleteWithASlowFilterIsWrittenInSmallerParts() {
+        assertThat(
+                        backend.filters()
+                                .deleteMatching(
+                                        DOCS, ALL, new Condition("even slowly"), deadline()))
+                .isEqualTo(10);
+        assertThat(count(RowScope.Tombstones.EXCLUDE)).isEqualTo(10);
+    }
+
+    @Test
     void blobsAreSpreadByKeyAndListedInUtf8Order() {
         List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g", "\uFF21", "\uD83D\uDE00");
         for (String key : keys) writeBlob(backend, key);

@@ -22,6 +22,7 @@ import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
@@ -229,7 +230,10 @@ final class FakeCollection {
         vectorFields.put(field.name(), field);
     }
 
-    long deleteMatching(Ids ids, Condition where) {
+    /** A filter that is followed by " slowly" is refused for more than two rows. */
+    long deleteMatching(Ids ids, Condition condition) {
+        var where = new Condition(condition.text().replace(" slowly", ""));
+        if (ids.size() > 2 && !where.equals(condition)) throw CostlyFilter.refusal();
         List<RowId> matching =
                 select(new RowScope(where, RowScope.Tombstones.EXCLUDE)).stream()
                         .filter(ids.toList()::contains)

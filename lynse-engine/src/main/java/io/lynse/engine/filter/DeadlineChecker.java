@@ -19,6 +19,7 @@ final class DeadlineChecker {
 
     private final Deadline deadline;
     private final LongSupplier heldBytes;
+    private Runnable progressListener = () -> {};
     // Starts at zero, so that the first step detects an expired deadline.
     private long stepsUntilCheck;
     private long stepsAtCheck;
@@ -45,6 +46,11 @@ final class DeadlineChecker {
         if (stepsUntilCheck < 0) checkDeadline();
     }
 
+    /** Sets an action that runs after each check, and may throw. */
+    void onProgress(Runnable listener) {
+        progressListener = listener;
+    }
+
     /** Returns the sum of all steps so far. */
     long spentSteps() {
         return stepsAtCheck - stepsUntilCheck;
@@ -60,6 +66,7 @@ final class DeadlineChecker {
         stepsAtCheck += STEPS_PER_CHECK - stepsUntilCheck;
         stepsUntilCheck = STEPS_PER_CHECK;
         ComputePool.checkpoint(heldBytes);
+        progressListener.run();
     }
 
     /** Wraps a string so that each character read counts as the given number of steps. */

@@ -81,6 +81,11 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         return List.copyOf(roots);
     }
 
+    /** Returns the total program size of the regular expressions. */
+    int patternSteps() {
+        return patternSteps;
+    }
+
     boolean usesRowId() {
         return usesRowId;
     }

@@ -60,6 +60,7 @@ public final class Filter {
     private final List<FieldPath> paths;
     private final List<String> roots;
     private final boolean usesRowId;
+    private final int patternSteps;
     private final boolean usesAttachments;
     private final Expression condition;
 
@@ -68,6 +69,7 @@ public final class Filter {
         paths = builder.paths();
         roots = builder.roots();
         usesRowId = builder.usesRowId();
+        patternSteps = builder.patternSteps();
         usesAttachments = builder.usesAttachments();
         this.condition = condition;
     }
@@ -99,7 +101,16 @@ public final class Filter {
     /** Returns a test that has no deadline, so its result depends only on the row. */
     public StoredRowTest storedRowTest() {
         Matcher matcher = matcher(NO_DEADLINE);
-        return row -> matcher.matches(row.rows(), row.row());
+        if (patternSteps <= DeepStack.PATTERN_STEPS_MIN)
+            return row -> matcher.matches(row.rows(), row.row());
+        return row -> {
+            // Only this thread may use the row's readers.
+            PartRows rows = row.rows();
+            RowId id = RowKey.id(rows.key(row.row()));
+            EncodedAttachments attachments = rows.attachments(row.row()).copy();
+            byte[] fields = rows.fields(row.row());
+            return DeepStack.test(() -> matcher.matches(id, attachments, fields, 0));
+        };
     }
 
     /** Like {@link #storedRowTest}, for the id and encoded fields of a row without attachments. */
@@ -147,6 +158,7 @@ public final class Filter {
         private final FieldPicker rootPicker = new FieldPicker(roots);
         private final Map<String, Integer> rootPositions = new HashMap<>();
         private final DeadlineChecker deadlineChecker;
+        private long readSteps;
 
         // The row that is being evaluated.
         private @Nullable Object[] values = NO_VALUES;
@@ -187,6 +199,7 @@ public final class Filter {
             rootValues = NO_VALUES;
             heldBytes = 0;
             encodedBytes = fields.length - from;
+            readSteps += encodedBytes / BYTES_PER_STEP;
             deadlineChecker.spend(ROW_STEPS + encodedBytes / BYTES_PER_STEP);
             heldBytes = UNKNOWN;
             values = paths.isEmpty() ? NO_VALUES : reader.read(fields, from);
@@ -197,6 +210,16 @@ public final class Filter {
             Evaluator.Scope scope =
                     key -> rootValues[Objects.requireNonNull(rootPositions.get(key))];
             return new Evaluator(values, scope, id, attachments, deadlineChecker).isTrue(condition);
+        }
+
+        /** Returns the steps so far, except those for reading the rows. */
+        long evaluationSteps() {
+            return deadlineChecker.spentSteps() - readSteps;
+        }
+
+        /** Sets an action that runs about once per millisecond, and may throw. */
+        void onProgress(Runnable listener) {
+            deadlineChecker.onProgress(listener);
         }
 
         private long heldBytes() {

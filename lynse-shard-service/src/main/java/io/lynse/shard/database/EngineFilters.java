@@ -11,6 +11,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
+import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
@@ -69,6 +70,12 @@ final class EngineFilters implements FilterOperations {
         membership.requireStandalone();
         CollectionId collection = catalog.collectionId(name);
         if (ids.size() == 0) return 0;
+        return CostlyFilter.writeInParts(
+                ids, part -> deleteMatching(collection, part, where, deadline));
+    }
+
+    private long deleteMatching(
+            CollectionId collection, Ids ids, Condition where, Deadline deadline) {
         var entry =
                 EntryWire.deleteMatching(
                         collection, ids, where, StandaloneEntries.randomRequestId());

@@ -22,7 +22,6 @@ import io.lynse.engine.apply.VectorOperation.MarkRows;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
 import io.lynse.engine.apply.VectorOperation.WriteBlob;
 import io.lynse.engine.apply.VectorOperation.WriteRows;
-import io.lynse.engine.filter.Filter;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Names;
@@ -117,17 +116,11 @@ public final class EntryValidator {
                     DeleteBlob _,
                     ChangeSavedObject _ ->
                     requireWriteId(writeId);
-            case DeleteMatching delete -> {
-                requireWriteId(writeId);
-                // Members of different versions could disagree about an invalid filter.
-                Filter _ = Filter.of(delete.where());
-            }
+            // EntryWriter has the engine check a filter, which can take long.
+            case DeleteMatching _ -> requireWriteId(writeId);
             case ChangeRows(_, RowChange change, long clock) -> {
                 requireWriteId(writeId);
                 if (change instanceof RowChange.Replace) requireClock(clock);
-                if (change.where() != null) {
-                    Filter _ = Filter.of(change.where());
-                }
             }
             case ComputeChecksum _ ->
                     throw invalid("entry_type", "only the primary may append a checksum entry");

@@ -1,12 +1,19 @@
 package io.lynse.shard.entry;
 
+import io.lynse.engine.Engine;
+import io.lynse.engine.apply.VectorOperation;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.change.RowChange;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The write path of a shard node: validates an entry, submits it, and waits until it is applied.
@@ -29,8 +36,29 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
      */
     public final ApplyResult write(EncodedEntry entry, RequestMemory memory, Deadline deadline) {
         ParsedEntry parsed = EntryValidator.parse(entry);
-        return ApplyWaiter.await(submit(parsed, memory, deadline), deadline);
+        return ApplyWaiter.await(checkFilterAndSubmit(parsed, memory, deadline), deadline);
     }
+
+    private CompletableFuture<ApplyResult> checkFilterAndSubmit(
+            ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        Supplier<CompletableFuture<ApplyResult>> submission = () -> submit(entry, memory, deadline);
+        // A retry must get the result of its first attempt, even if the filter is slower by now.
+        return switch (entry.decoded().entry()) {
+            case VectorOperation.DeleteMatching(CollectionId id, Ids ids, Condition where)
+                    when isFirstAttempt(entry) ->
+                    engine().submitFiltered(id, ids, where, memory, deadline, submission);
+            case VectorOperation.ChangeRows(CollectionId id, RowChange change, _)
+                    when change.where() instanceof Condition where && isFirstAttempt(entry) ->
+                    engine().submitFiltered(id, change.ids(), where, memory, deadline, submission);
+            default -> submission.get();
+        };
+    }
+
+    private boolean isFirstAttempt(ParsedEntry entry) {
+        return engine().log().duplicateResult(entry) == null;
+    }
+
+    abstract Engine engine();
 
     /** Submits a validated entry. The future completes when the entry is applied. */
     abstract CompletableFuture<ApplyResult> submit(

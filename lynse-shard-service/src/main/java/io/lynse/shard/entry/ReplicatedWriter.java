@@ -71,4 +71,9 @@ public final class ReplicatedWriter extends EntryWriter {
         LeaseEpoch lease = conditions.lease();
         return lease == null ? write.get() : leases.runChange(lease, deadline, write);
     }
+
+    @Override
+    Engine engine() {
+        return engine;
+    }
 }

@@ -31,4 +31,9 @@ public final class StandaloneWriter extends EntryWriter {
         return membership.appendStandalone(
                 epoch -> ApplyWaiter.submitRetaining(memory, () -> engine.submit(epoch, entry)));
     }
+
+    @Override
+    Engine engine() {
+        return engine;
+    }
 }

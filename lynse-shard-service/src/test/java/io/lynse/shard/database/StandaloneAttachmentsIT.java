@@ -33,6 +33,7 @@ import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.SparseWeighting;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.FieldBlock;
@@ -51,11 +52,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,6 +136,55 @@ class StandaloneAttachmentsIT {
         engine.checkpoint();
         reopen(CollectionLimits.NONE);
         assertStoredData();
+    }
+
+    @Test
+    void aDeleteWithAnInvalidFilterIsNotAppended() {
+        assertNotAppended(() -> deleteMatching(Ids.of(1), "n >"));
+    }
+
+    @Test
+    @Timeout(120)
+    void aWriteWithASlowFilterIsNotAppended() {
+        add(4, "a".repeat(1 << 20));
+        String like = "text LIKE '%" + "a".repeat(990) + "b'";
+        String slow = String.join(" OR ", Collections.nCopies(200, like));
+        var patch =
+                new RowChange.Patch(
+                        Ids.of(4),
+                        List.of(new FieldChange.Overwrite(Fields.EMPTY)),
+                        List.of(),
+                        new Condition(slow));
+
+        assertNotAppended(() -> deleteMatching(Ids.of(4), slow));
+        assertNotAppended(() -> backend.writes().change(NAME, patch, null, memory, deadline()));
+    }
+
+    @Test
+    void aDeleteWithADeeplyRecursivePatternIsAppliedAndReplayed() throws IOException {
+        assertThat(deleteMatching(Ids.of(1, 2), "text REGEXP '(?:^^^^^^^^^){1000}red f'")).isOne();
+
+        reopen(CollectionLimits.NONE);
+        assertThat(backend.filters().count(NAME, LIVE, memory, reading, deadline())).isEqualTo(2);
+    }
+
+    private long deleteMatching(Ids ids, String where) {
+        return backend.filters().deleteMatching(NAME, ids, new Condition(where), deadline());
+    }
+
+    private void assertNotAppended(ThrowingCallable write) {
+        var before = engine.lastLsn();
+        assertThatThrownBy(write)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        refused ->
+                                assertThat(refused.error())
+                                        .isInstanceOfSatisfying(
+                                                LynseError.InvalidArgument.class,
+                                                invalid ->
+                                                        assertThat(invalid.field())
+                                                                .isEqualTo("where")));
+        assertThat(engine.lastLsn()).isEqualTo(before);
     }
 
     private void assertStoredData() {

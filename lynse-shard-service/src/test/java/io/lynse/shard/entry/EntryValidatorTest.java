@@ -110,11 +110,6 @@ class EntryValidatorTest {
     static final List<Arguments> INVALID =
             List.of(
                     arguments(
-                            "a delete with an invalid filter",
-                            entry(EntryType.DELETE_MATCHING, deleteWhere("n >").build()),
-                            "where",
-                            ""),
-                    arguments(
                             "a delete by filter without a write id",
                             entry(
                                     EntryType.DELETE_MATCHING,

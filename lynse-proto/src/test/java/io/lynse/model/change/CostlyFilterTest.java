@@ -1,0 +1,54 @@
+package io.lynse.model.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Ids;
+import io.lynse.model.RowId;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+
+class CostlyFilterTest {
+
+    @Test
+    void writesEveryRowOnce() {
+        var written = new ArrayList<RowId>();
+
+        long changed =
+                CostlyFilter.writeInParts(
+                        Ids.range(0, 11),
+                        part -> {
+                            if (part.size() > 2) throw CostlyFilter.refusal();
+                            written.addAll(part.toList());
+                            return part.size();
+                        });
+
+        assertThat(changed).isEqualTo(11);
+        assertThat(written).isEqualTo(Ids.range(0, 11).toList());
+    }
+
+    @Test
+    void aRefusedRowPromisesNoWriteOnlyIfThereWasNone() {
+        assertFailsWith(RowId.of(0), LynseError.InvalidArgument.class);
+        assertFailsWith(RowId.of(3), LynseError.OutcomeUnknown.class);
+    }
+
+    private static void assertFailsWith(RowId costly, Class<? extends LynseError> error) {
+        assertThatThrownBy(
+                        () ->
+                                CostlyFilter.writeInParts(
+                                        Ids.range(0, 4),
+                                        part -> {
+                                            if (part.toList().contains(costly))
+                                                throw CostlyFilter.refusal();
+                                            return part.size();
+                                        }))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed -> assertThat(failed.error()).isInstanceOf(error));
+    }
+}
