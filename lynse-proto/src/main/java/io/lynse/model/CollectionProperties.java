@@ -43,6 +43,9 @@ public record CollectionProperties(SortedMap<String, String> values) {
     /** The duration from the time in {@link #EXPIRE_FIELD} until the row expires. */
     public static final String EXPIRE_AFTER = "expire_after";
 
+    /** The server sets this property while expired rows must stay restorable. */
+    public static final String EXPIRY_HOLD = "expiry_hold";
+
     public static final CollectionProperties NONE = of(Map.of());
 
     /**
@@ -89,6 +92,11 @@ public record CollectionProperties(SortedMap<String, String> values) {
     /** Returns whether the properties turn on automatic compaction. */
     public static boolean autoCompacts(Map<String, String> properties) {
         return "true".equals(properties.get(AUTO_COMPACT));
+    }
+
+    /** Returns whether row expiry needs the time on which the nodes agree for the collection. */
+    public static boolean needExpiryClock(Map<String, String> properties) {
+        return properties.containsKey(EXPIRE_FIELD) || properties.containsKey(EXPIRY_HOLD);
     }
 
     private static long bytes(Map<String, String> values) {

@@ -8,6 +8,7 @@ import static io.lynse.cli.adopt.CollectionReader.namedVectors;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
+import io.lynse.model.CollectionProperties;
 
 import tools.jackson.databind.JsonNode;
 
@@ -59,6 +60,8 @@ final class CollectionCopy {
         JsonNode existing = to.config().path(PROPERTIES);
         var missing = new LinkedHashMap<String, JsonNode>();
         for (Map.Entry<String, JsonNode> property : from.config().path(PROPERTIES).properties()) {
+            // The destination sets its own hold when it first expires rows.
+            if (property.getKey().equals(CollectionProperties.EXPIRY_HOLD)) continue;
             JsonNode other = existing.get(property.getKey());
             if (other == null) {
                 missing.put(property.getKey(), property.getValue());
@@ -90,7 +93,7 @@ final class CollectionCopy {
         Map<String, JsonNode> fields = from.vectorFields();
         createFields(fields);
         try (var present = new HashCounts()) {
-            // A row that was deleted in the destination stays deleted.
+            // A row that was deleted in the destination stays deleted, unless it was compacted.
             to.readInventory(true, (kind, id) -> present.add(item(kind, id)));
             if (total > 0) listener.onProgress(name, ROWS, 0, total);
             from.readRows(

@@ -24,10 +24,20 @@ final class ExpiringRows implements Workload {
         this.client = client;
         this.settings = settings;
         random = new Random(settings.seed());
+        // A hold that is over lets automatic compaction run during the first day.
+        Map<String, String> hold = Map.of("expiry_hold", Instant.EPOCH + " PT0S expires_at");
         client.call(
                 "/required_collection",
                 COLLECTION,
-                Map.of("dim", DIMENSION, "expire_field", "expires_at", "auto_compact", true));
+                Map.of(
+                        "dim",
+                        DIMENSION,
+                        "expire_field",
+                        "expires_at",
+                        "auto_compact",
+                        true,
+                        "properties",
+                        hold));
     }
 
     @Override

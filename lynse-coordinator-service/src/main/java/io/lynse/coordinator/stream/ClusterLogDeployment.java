@@ -149,9 +149,7 @@ public final class ClusterLogDeployment implements LogDeployment {
         return !restores.isRestoringCluster()
                 && authority.image().collections().values().stream()
                         .map(collection -> collection.properties().values())
-                        .anyMatch(
-                                properties ->
-                                        properties.containsKey(CollectionProperties.EXPIRE_FIELD));
+                        .anyMatch(CollectionProperties::needExpiryClock);
     }
 
     /** A cluster without events, expiring rows or log settings records nothing. */

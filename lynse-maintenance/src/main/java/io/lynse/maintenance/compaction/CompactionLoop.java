@@ -11,6 +11,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
+import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * Periodically applies {@link CompactionPolicy} to the collections that have the property {@code
  * auto_compact}. It compacts one collection at a time, and does not read other collections. Each
- * round begins with {@link RowExpiry}, so the same round can remove the expired rows.
+ * round begins with {@link RowExpiry}, which can pause the compaction of a collection.
  */
 public final class CompactionLoop implements AutoCloseable {
 
@@ -44,6 +45,9 @@ public final class CompactionLoop implements AutoCloseable {
          * @param mayWrite must be checked before each write
          */
         void run(List<CollectionInfo> collections, BooleanSupplier mayWrite);
+
+        /** Returns whether the deleted rows of a collection must stay restorable for now. */
+        boolean holdsDeletedRows(CollectionName name);
     }
 
     private final CatalogOperations catalog;
@@ -51,9 +55,8 @@ public final class CompactionLoop implements AutoCloseable {
     private final MaintenanceOperations maintenance;
     private final Step expiry;
     private final BooleanSupplier mayCompact;
-    private final Thread thread =
-            Thread.ofVirtual().name("lynse-auto-compaction").unstarted(this::run);
-    private volatile boolean closed;
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-auto-compaction", INTERVAL, this::runOnce);
 
     /** When each collection was first seen with deleted rows. Only the loop's thread uses it. */
     private final Map<CollectionId, Long> deletedSinceNanos = new HashMap<>();
@@ -78,26 +81,16 @@ public final class CompactionLoop implements AutoCloseable {
     }
 
     public void start() {
-        thread.start();
+        task.start();
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                Thread.sleep(INTERVAL);
-                runRound(System.nanoTime());
-            } catch (InterruptedException interrupted) {
-                return;
-            } catch (LynseException dropped) {
-                log.atDebug()
-                        .addKeyValue("reason", dropped.getMessage())
-                        .log("automatic compaction could not list the collections");
-            } catch (RuntimeException unexpected) {
-                if (!closed)
-                    log.atWarn()
-                            .setCause(unexpected)
-                            .log("unexpected error in automatic compaction");
-            }
+    private void runOnce() {
+        try {
+            runRound(System.nanoTime());
+        } catch (LynseException dropped) {
+            log.atDebug()
+                    .addKeyValue("reason", dropped.getMessage())
+                    .log("automatic compaction could not list the collections");
         }
     }
 
@@ -111,13 +104,13 @@ public final class CompactionLoop implements AutoCloseable {
                 catalog.listDatabases().stream()
                         .flatMap(database -> catalog.listCollections(database).stream())
                         .toList();
-        expiry.run(collections, mayCompact);
+        expiry.run(collections, () -> !task.isClosed() && mayCompact.getAsBoolean());
         deletedSinceNanos
                 .keySet()
                 .retainAll(
                         collections.stream().map(CollectionInfo::id).collect(Collectors.toSet()));
         for (CollectionInfo collection : collections) {
-            if (closed) return;
+            if (task.isClosed()) return;
             try {
                 check(collection, nowNanos);
             } catch (LynseException failed) {
@@ -157,12 +150,12 @@ public final class CompactionLoop implements AutoCloseable {
     }
 
     private boolean isEnabled(CollectionName name) {
-        return CollectionProperties.autoCompacts(catalog.properties(name));
+        return CollectionProperties.autoCompacts(catalog.properties(name))
+                && !expiry.holdsDeletedRows(name);
     }
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        task.close();
     }
 }

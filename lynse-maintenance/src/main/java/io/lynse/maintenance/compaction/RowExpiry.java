@@ -6,6 +6,7 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionProperties;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.ExpiryRule;
@@ -100,6 +101,7 @@ public final class RowExpiry implements CompactionLoop.Step {
             CollectionName name = collection.name();
             try {
                 ExpiryRule rule = ExpiryRule.of(catalog.properties(name)).orElse(null);
+                reviseHold(name, rule, mayWrite);
                 if (rule == null) continue;
                 expiring.add(name);
                 clock.get().ifPresent(now -> deleteExpired(collection, rule, now, mayWrite));
@@ -118,6 +120,40 @@ public final class RowExpiry implements CompactionLoop.Step {
         publishUnscheduled();
     }
 
+    @Override
+    public boolean holdsDeletedRows(CollectionName name) {
+        ExpiryHold hold = ExpiryHold.of(catalog.properties(name));
+        return hold != null && clock.get().filter(hold::isOver).isEmpty();
+    }
+
+    private void reviseHold(
+            CollectionName name, @Nullable ExpiryRule rule, BooleanSupplier mayWrite) {
+        ExpiryHold stored = ExpiryHold.of(catalog.properties(name));
+        if (stored == null) return;
+        Instant now = clock.get().orElse(null);
+        if (now == null) return;
+        ExpiryHold remaining = stored.under(rule, now);
+        if (!stored.equals(remaining) && mayWrite.getAsBoolean()) storeHold(name, remaining);
+    }
+
+    private void requireHold(CollectionName name, ExpiryRule rule, Instant now) {
+        ExpiryHold stored = ExpiryHold.of(catalog.properties(name));
+        ExpiryHold needed = ExpiryHold.beforeDeletion(stored, rule, now);
+        if (needed.equals(stored)) return;
+        storeHold(name, needed);
+        event(Level.INFO, name)
+                .addKeyValue("until", needed.until())
+                .log("a new expiry rule deletes rows; automatic compaction is paused");
+    }
+
+    private void storeHold(CollectionName name, @Nullable ExpiryHold hold) {
+        catalog.updateProperties(
+                name,
+                hold == null ? Map.of() : Map.of(CollectionProperties.EXPIRY_HOLD, hold.text()),
+                List.of(CollectionProperties.EXPIRY_HOLD),
+                Deadline.after(CALL_TIMEOUT));
+    }
+
     private void deleteExpired(
             CollectionInfo collection, ExpiryRule rule, Instant now, BooleanSupplier mayWrite) {
         CollectionName name = collection.name();
@@ -126,6 +162,7 @@ public final class RowExpiry implements CompactionLoop.Step {
         long total = 0;
         List<RowId> ids = scan(name, expired, null);
         while (!ids.isEmpty() && mayWrite.getAsBoolean() && isCurrent(collection, rule)) {
+            requireHold(name, rule, now);
             long deleted =
                     filters.deleteMatching(
                             name, Ids.of(ids), expired, Deadline.after(CALL_TIMEOUT));

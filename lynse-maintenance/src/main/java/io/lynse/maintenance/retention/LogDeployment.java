@@ -23,8 +23,9 @@ public interface LogDeployment {
     boolean hasStreams();
 
     /**
-     * Returns whether a collection has an {@code expire_field}. Returns false while a backup is
-     * restored, because the retention clock must start at the time of the backup.
+     * Returns whether a collection has an {@code expire_field} or an {@code expiry_hold}. Returns
+     * false while a backup is restored, because the retention clock must start at the time of the
+     * backup.
      */
     boolean expiresRows();
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -78,8 +79,9 @@ final class ExportFiles implements CollectionSource {
     static void write(
             LiveCollection collection, StagedDirectory directory, Function<Object, byte[]> json)
             throws IOException {
-        CollectionProperties properties = collection.definition().properties();
-        if (!properties.values().keySet().stream().allMatch(CollectionOptions::isExported)) {
+        var properties = new TreeMap<>(collection.definition().properties().values());
+        properties.remove(CollectionProperties.EXPIRY_HOLD); // an export has no deleted rows
+        if (!properties.keySet().stream().allMatch(CollectionOptions::isExported)) {
             throw SnapshotRoot.invalid(
                     "collection_name",
                     "collection "
@@ -115,7 +117,7 @@ final class ExportFiles implements CollectionSource {
         manifest.put("byte_order", BYTE_ORDER);
         manifest.put("vectors_file", VECTORS);
         manifest.put("metadata_file", METADATA);
-        if (!properties.isEmpty()) manifest.put("properties", properties.values());
+        if (!properties.isEmpty()) manifest.put("properties", properties);
         ManifestObject.write(directory.file(MANIFEST), manifest);
     }
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 class CompactionLoopTest {
 
@@ -31,12 +32,21 @@ class CompactionLoopTest {
     private final Map<String, Long> deleted = new TreeMap<>();
 
     private boolean mayCompact = true;
+    private boolean held;
     private final CompactionLoop loop =
             new CompactionLoop(
                     proxy(CatalogOperations.class),
                     proxy(ReadOperations.class),
                     proxy(MaintenanceOperations.class),
-                    (_, _) -> {},
+                    new CompactionLoop.Step() {
+                        @Override
+                        public void run(List<CollectionInfo> all, BooleanSupplier mayWrite) {}
+
+                        @Override
+                        public boolean holdsDeletedRows(CollectionName name) {
+                            return held;
+                        }
+                    },
                     () -> mayCompact);
 
     @ParameterizedTest
@@ -63,6 +73,18 @@ class CompactionLoopTest {
         mayCompact = true;
         loop.runRound(0);
         assertThat(deleted).isEqualTo(Map.of("down", 500L, "manual", 500L, "many", 0L));
+    }
+
+    @Test
+    void heldRowsAreRemovedOnlyAfterTheHold() {
+        deleted.put("many", 500L);
+        held = true;
+        loop.runRound(0);
+        assertThat(deleted).containsEntry("many", 500L);
+
+        held = false;
+        loop.runRound(0);
+        assertThat(deleted).containsEntry("many", 0L);
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.FilterOperations;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -39,12 +41,16 @@ class RowExpiryTest {
     private long collectionId = 1;
     private boolean leader = true;
     private Runnable duringScan = () -> {};
-    private final RowExpiry expiry =
-            new RowExpiry(
-                    proxy(CatalogOperations.class),
-                    proxy(FilterOperations.class),
-                    () -> clock,
-                    registry);
+    private Runnable duringHoldWrite = () -> {};
+    private RowExpiry expiry = newExpiry();
+
+    private RowExpiry newExpiry() {
+        return new RowExpiry(
+                proxy(CatalogOperations.class),
+                proxy(FilterOperations.class),
+                () -> clock,
+                registry);
+    }
 
     @Test
     void deletesByFilterAndWritesNothingWithoutExpiredRows() {
@@ -56,6 +62,58 @@ class RowExpiryTest {
                 .containsOnly(new ExpiryRule("t", Duration.ZERO).expiredAt(NOW));
         assertThat(registry.counter("lynse.expiry.deleted.rows").count())
                 .isEqualTo(RowExpiry.BATCH_ROWS + 1.0);
+    }
+
+    @Test
+    void theFirstRowsOfARuleAreHeldForADayAlsoByTheNextLeader() {
+        assertThat(isHeldAfter(Duration.ZERO, 0)).as("before any deletion").isFalse();
+        assertThat(isHeldAfter(Duration.ZERO, 3)).isTrue();
+
+        expiry = newExpiry();
+        assertThat(isHeldAfter(Duration.ofDays(1), 3)).isTrue();
+        assertThat(isHeldAfter(ExpiryHold.DURATION, 3)).as("the same rule").isFalse();
+
+        properties.put("expire_after", "1s");
+        assertThat(isHeldAfter(ExpiryHold.DURATION, 3)).as("a changed rule").isTrue();
+    }
+
+    @Test
+    void theHoldOutlastsItsRuleAndStartsAgainWithIt() {
+        runRound();
+        properties.remove("expire_field");
+        assertThat(isHeldAfter(Duration.ofDays(1), 0)).isTrue();
+
+        properties.put("expire_field", "t");
+        assertThat(isHeldAfter(Duration.ofDays(1), 3)).isTrue();
+        assertThat(isHeldAfter(Duration.ofDays(2), 0)).isTrue();
+
+        properties.remove("expire_field");
+        assertThat(isHeldAfter(Duration.ofDays(3), 0)).isFalse();
+        assertThat(properties).isEmpty();
+    }
+
+    @Test
+    void theHoldDoesNotEndWithoutAnAgreedTime() {
+        runRound();
+        clock = Optional.empty();
+        assertThat(expiry.holdsDeletedRows(info().name())).isTrue();
+    }
+
+    @Test
+    void deletesNothingIfTheHoldCannotBeStored() {
+        duringHoldWrite =
+                () -> {
+                    throw new LynseException(new LynseError.Unavailable("down", Duration.ZERO));
+                };
+        runRound();
+        assertThat(deleteFilters).isEmpty();
+    }
+
+    private boolean isHeldAfter(Duration time, long newlyExpiredRows) {
+        clock = Optional.of(NOW.plus(time));
+        expiredRows = newlyExpiredRows;
+        runRound();
+        return expiry.holdsDeletedRows(info().name());
     }
 
     @Test
@@ -122,6 +180,13 @@ class RowExpiryTest {
             case "properties" -> properties;
             case "describeCollection" -> info();
             case "collectionExists" -> true;
+            case "updateProperties" -> {
+                duringHoldWrite.run();
+                ((List<?>) args[2]).forEach(key -> properties.remove((String) key));
+                ((Map<?, ?>) args[1])
+                        .forEach((key, value) -> properties.put((String) key, (String) value));
+                yield true;
+            }
             case "count" -> 0L;
             case "scan" -> {
                 duringScan.run();

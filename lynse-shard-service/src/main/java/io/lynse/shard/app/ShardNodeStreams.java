@@ -54,17 +54,17 @@ class ShardNodeStreams {
                         logs.retention(),
                         () ->
                                 restore.progress().isEmpty()
-                                        && hasExpireField(member.engine().catalog())),
+                                        && needsExpiryClock(member.engine().catalog())),
                 "this node",
                 logs,
                 member.engine().storage().directory().resolve("retention.clock"));
     }
 
-    private static boolean hasExpireField(Catalog catalog) {
+    private static boolean needsExpiryClock(Catalog catalog) {
         return catalog.databases().stream()
                 .flatMap(database -> catalog.collections(database).stream())
                 .map(collection -> catalog.properties(collection.id()).values())
-                .anyMatch(properties -> properties.containsKey(CollectionProperties.EXPIRE_FIELD));
+                .anyMatch(CollectionProperties::needExpiryClock);
     }
 
     @Bean
