@@ -50,7 +50,7 @@ def post(path: str, body: Any) -> None:
 def seed() -> None:
     ids = list(range(20))
     vectors = [[n / 20, 1 - n / 20] for n in ids]
-    post("/create_database", NAMES | {"drop_if_exists": True})
+    post("/create_database", {"database_name": NAMES["database_name"], "drop_if_exists": True})
     post("/required_collection", NAMES | {"dim": 2})
     post("/add", NAMES | {"ids": ids, "vectors": vectors, "fields": [{"year": 2010 + n, "title": f"red shoes {n}"} for n in ids]})
     post("/create_vector_field", NAMES | {"field_name": "image", "dim": 2})

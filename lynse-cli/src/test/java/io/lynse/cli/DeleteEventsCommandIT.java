@@ -41,6 +41,8 @@ class DeleteEventsCommandIT {
             assertThat(run(server, "secret")).isEqualTo(1);
             assertThat(run(server, "secret", "--dry-run")).isZero();
             assertThat(run(server, "secret", "--dry-run", "--yes")).isEqualTo(2);
+            assertThat(run(server, "secret", "--to", "", "--yes")).isEqualTo(2);
+            assertThat(run(server, "secret", "--from", " ", "--yes")).isEqualTo(2);
             assertThat(run(server, "secret | delete", "--yes")).isZero();
 
             assertThat(server.requests())

@@ -49,7 +49,7 @@ class CollectionRoutesIT {
     void fill() {
         databases.coverage(null);
         databases.failCounts(null);
-        call("/create_database", "'drop_if_exists':true");
+        server.params("/create_database", "{\"database_name\":\"d\",\"drop_if_exists\":true}");
         call("/required_collection", "'dim':3");
         call(
                 "/add",
@@ -150,7 +150,7 @@ class CollectionRoutesIT {
                     /query | 'cursor':'x' | cursor requires limit
                     /query | 'limit':1,'cursor':'x' | cursor
                     /query | 'limit':1,'filter_ids':[1] | filter_ids
-                    /delete | 'where':null | ids
+                    /delete | 'where':null | where:
                     /delete | 'where':1 | where:
                     /delete_blob | 'key':'' | key
                     """)

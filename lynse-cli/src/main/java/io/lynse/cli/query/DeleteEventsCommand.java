@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 
 /** Deletes the log events that a query finds. */
@@ -72,6 +73,11 @@ public final class DeleteEventsCommand implements Runnable {
     private Map<String, Object> parameters() {
         if (dryRun && confirmed) throw usageError("--dry-run and --yes cannot be combined");
         Map<String, Object> parameters = range.parameters(spec.commandLine());
+        // A server of an older release reads an empty bound as an open range.
+        for (String bound : List.of("from", "to")) {
+            if (parameters.get(bound) instanceof String time && time.isBlank())
+                throw usageError("--" + bound + " is empty. Pass a time, or omit the option.");
+        }
         boolean endsWithDelete = query.matches("(?is).*\\|\\s*delete\\s*");
         parameters.put("q", endsWithDelete ? query : query + "\n| delete");
         parameters.put("dry_run", !confirmed);

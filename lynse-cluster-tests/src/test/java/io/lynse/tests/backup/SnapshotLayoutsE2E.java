@@ -50,7 +50,13 @@ class SnapshotLayoutsE2E {
                     String path = coordinator.name();
                     api.callWithRetry(
                             "/restore_database",
-                            body("c", "snapshot_path", "from-node", "overwrite", true));
+                            Map.of(
+                                    "database_name",
+                                    "shop",
+                                    "snapshot_path",
+                                    "from-node",
+                                    "overwrite",
+                                    true));
                     assertThat(content(api, "c")).isEqualTo(expected);
 
                     api.call("/snapshot_collection", body("c", "snapshot_path", path));

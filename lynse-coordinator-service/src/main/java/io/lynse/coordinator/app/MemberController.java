@@ -7,6 +7,7 @@ import io.lynse.coordinator.admin.SwitchoverService;
 import io.lynse.coordinator.failover.ForcedPromotion;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -122,8 +123,9 @@ final class MemberController {
      */
     @PostMapping("/cluster/force-promote")
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive(members = {"group", "to", "accept_data_loss"})
     Envelope forcePromote(JsonObject body, Deadline deadline) {
-        ShardGroupId group = group(body, "to", "accept_data_loss");
+        ShardGroupId group = AuditedOperation.group("group", body.text("group"));
         NodeAddress to = AuditedOperation.address("to", body.text("to"));
         boolean acceptDataLoss = body.flag("accept_data_loss", false);
         ForcedPromotion promotion =

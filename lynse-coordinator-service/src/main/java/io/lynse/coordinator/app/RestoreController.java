@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.restore.GroupRestoreStatus;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -26,8 +27,8 @@ final class RestoreController {
     /** Starts to restore {@code group}, and responds before the restore is complete. */
     @PostMapping("/cluster/restore-group")
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive(members = {"group", "accept_data_loss"})
     Envelope restoreGroup(JsonObject body, Deadline deadline) {
-        body.allowOnly("group", "accept_data_loss");
         ShardGroupId group = AuditedOperation.group("group", body.text("group"));
         boolean lossAccepted = body.flag("accept_data_loss", false);
         return toJson(

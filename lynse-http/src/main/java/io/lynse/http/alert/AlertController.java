@@ -6,6 +6,7 @@ import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.logs.LogEnvelope;
 import io.lynse.http.logs.QueryGate;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -110,6 +111,7 @@ final class AlertController {
 
     @DeleteMapping(RULE)
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive
     void delete(
             @PathVariable("name") String name, Deadline deadline, HttpServletResponse response) {
         store.delete(name, deadline);

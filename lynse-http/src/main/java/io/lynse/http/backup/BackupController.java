@@ -2,6 +2,7 @@ package io.lynse.http.backup;
 
 import io.lynse.http.backup.BackupJobs.BackupJob;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -69,6 +70,7 @@ final class BackupController {
 
     @PostMapping("/cluster/backup/delete")
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive(members = NAME)
     Envelope delete(JsonObject body) {
         String name = reference(body);
         return startAdminJob(
@@ -77,8 +79,8 @@ final class BackupController {
 
     @PostMapping("/cluster/backup/sweep")
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive(members = "dry_run", conditions = "dry_run")
     Envelope sweep(JsonObject body) {
-        body.allowOnly("dry_run");
         boolean dryRun = body.flag("dry_run", false);
         return startAdminJob(
                 "backup_sweep",

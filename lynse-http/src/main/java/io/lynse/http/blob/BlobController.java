@@ -5,6 +5,7 @@ import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.ReadOptions;
 import io.lynse.http.route.ResponseLimit;
@@ -51,6 +52,7 @@ final class BlobController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.BINARY_BODY})
+    @Destructive(parameters = {"database_name", "collection_name", "key"})
     Envelope write(
             QueryParameters parameters,
             HttpServletRequest request,
@@ -122,6 +124,7 @@ final class BlobController {
 
     @PostMapping("/delete_blob")
     @RoutePolicy(access = Access.WRITE, traits = Trait.SCOPED)
+    @Destructive(members = {"database_name", "collection_name", "key"})
     Envelope delete(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         return Envelope.of(name)

@@ -25,10 +25,13 @@ public final class JsonObject {
 
     private final Map<String, @Nullable Object> values;
     private final String location;
+    private final @Nullable String repeatedField;
     private UnaryOperator<CollectionName> resolver = UnaryOperator.identity();
     private @Nullable CollectionName resolved;
 
-    private JsonObject(Map<String, @Nullable Object> values, String location) {
+    private JsonObject(
+            Map<String, @Nullable Object> values, String location, @Nullable String repeatedField) {
+        this.repeatedField = repeatedField;
         this.values = values;
         this.location = location;
     }
@@ -42,8 +45,12 @@ public final class JsonObject {
     public static JsonObject read(InputStream body, long bodyBytes, RequestMemory memory) {
         var json = new JsonReader(body, bodyBytes, memory);
         var values = new LinkedHashMap<String, @Nullable Object>();
-        for (String key; (key = json.nextKey()) != null; ) values.put(key, json.value());
-        return new JsonObject(values, json.location());
+        String repeated = null;
+        for (String key; (key = json.nextKey()) != null; ) {
+            if (values.containsKey(key)) repeated = key;
+            values.put(key, json.value());
+        }
+        return new JsonObject(values, json.location(), repeated);
     }
 
     public String database() {
@@ -87,6 +94,23 @@ public final class JsonObject {
                                 + "`");
             }
         }
+    }
+
+    /** Rejects the body of a deletion if it breaks the rules. */
+    public void check(StrictRequest rules) {
+        String violation = violation(rules);
+        if (violation != null) throw rejection(violation);
+    }
+
+    /** Returns why {@link #check} would reject the body, or null. */
+    public @Nullable String violation(StrictRequest rules) {
+        for (String field : values.keySet()) {
+            Object value = values.get(field);
+            boolean isEmpty = value == null || (value instanceof String text && text.isBlank());
+            String violation = rules.violation(field, field.equals(repeatedField), isEmpty);
+            if (violation != null) return violation;
+        }
+        return null;
     }
 
     /** Returns the names of all fields. */

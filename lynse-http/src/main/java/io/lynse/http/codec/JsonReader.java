@@ -66,6 +66,8 @@ public final class JsonReader {
     private final long bodyBytes;
     private boolean started;
     private String key = "";
+    private @Nullable StrictRequest rules;
+    private final List<String> checkedKeys = new ArrayList<>();
 
     /**
      * Creates a reader.
@@ -99,11 +101,26 @@ public final class JsonReader {
             }
             json.nextToken();
             key = name;
+            if (rules != null) checkKey(rules);
             return name;
         } catch (JacksonException malformed) {
             // The error is not in the value of the last key.
             throw in.rejection(malformed.getOriginalMessage());
         }
+    }
+
+    /**
+     * Makes {@link #nextKey} reject a key that breaks the rules. The caller rejects a blank value.
+     */
+    public JsonReader checking(StrictRequest strict) {
+        rules = strict;
+        return this;
+    }
+
+    private void checkKey(StrictRequest strict) {
+        String violation = strict.violation(key, checkedKeys.contains(key), isNull());
+        if (violation != null) throw in.rejection(violation);
+        checkedKeys.add(key);
     }
 
     private void start() {
@@ -615,11 +632,6 @@ public final class JsonReader {
 
     public PlainTextRejection missing(String field) {
         return in.rejection("missing field `" + field + "`");
-    }
-
-    /** Returns the rejection for the current key, which is not one of the allowed keys. */
-    public PlainTextRejection unknown(List<String> allowed) {
-        return unknown("", key, allowed);
     }
 
     private PlainTextRejection unknown(String prefix, String given, List<String> allowed) {

@@ -9,6 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -22,6 +23,7 @@ public final class QueryParameters {
     private final Map<String, String> values = new LinkedHashMap<>();
     private UnaryOperator<CollectionName> resolver = UnaryOperator.identity();
     private @Nullable CollectionName resolved;
+    private @Nullable String repeatedName;
 
     public QueryParameters(@Nullable String query) {
         if (query == null) return;
@@ -32,6 +34,7 @@ public final class QueryParameters {
             if (equals < 0) equals = to;
             if (to > from) {
                 String name = decoded("a parameter name", query.substring(from, equals));
+                if (values.containsKey(name)) repeatedName = name;
                 values.put(
                         name, equals == to ? "" : decoded(name, query.substring(equals + 1, to)));
                 if (values.size() > PARAMETERS_MAX) {
@@ -88,6 +91,15 @@ public final class QueryParameters {
                     resolver.apply(
                             new CollectionName(text("database_name"), text("collection_name")));
         return resolved;
+    }
+
+    Set<String> names() {
+        return values.keySet();
+    }
+
+    /** Returns a name that appears more than once, or null. */
+    @Nullable String repeatedName() {
+        return repeatedName;
     }
 
     public String text(String field) {

@@ -18,11 +18,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Serves the requests to {@code POST /query} that have the command {@code delete}. */
 final class DeleteRoute {
     private static final Logger log = LoggerFactory.getLogger(DeleteRoute.class);
+
+    private static final long LIMIT_OF_CLI = 1_000;
 
     private final LogQueries queries;
     private final QueryGate gate;
@@ -49,12 +50,13 @@ final class DeleteRoute {
                     "forbidden",
                     "The command delete is not accepted from a browser. Run lynse delete-events.");
         }
-        // Other queries ignore unknown parameters, but a misplaced dry run must not delete events.
-        if (request.getQueryString() != null
-                || Stream.of("dryrun", "dryRun", "dry-run").anyMatch(parameters::has)) {
+        parameters.requireStrict(request);
+        // The command lynse query sends the default limit with every query.
+        if (parameters.integer("limit", LIMIT_OF_CLI, 0, Long.MAX_VALUE) != LIMIT_OF_CLI
+                || parameters.integer("offset", 0, 0, Long.MAX_VALUE) != 0) {
             throw LogErrors.validation(
-                    "delete takes no parameters in the URL. For a dry run, add \"dry_run\": true to"
-                            + " the body.");
+                    "limit and offset cannot restrict delete, which deletes every match. Remove"
+                            + " them, and narrow the query.");
         }
         return gate.run(
                 deadline -> {

@@ -2,6 +2,7 @@ package io.lynse.http.logs;
 
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.query.api.LogQuery;
@@ -16,8 +17,11 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The parameters of one request: the members of a POST body, or else the query string. Null and an
@@ -27,7 +31,24 @@ public final class LogParameters {
 
     private static final int QUOTED_CODE_POINTS_MAX = 100;
 
+    private static final List<String> CONDITIONS =
+            List.of("from", "earliest", "to", "latest", "timezone", "dry_run");
+
+    private static final StrictRequest WRITING_QUERY =
+            new StrictRequest(
+                    Stream.concat(
+                                    Stream.of("q", "query", "limit", "offset", "allow_partial"),
+                                    CONDITIONS.stream())
+                            .toList(),
+                    CONDITIONS,
+                    List.of());
+
+    /** If a request has both names, only the first applies. */
+    private static final Map<String, String> SYNONYMS =
+            Map.of("q", "query", "from", "earliest", "to", "latest");
+
     private final Function<String, @Nullable Object> values;
+    private @Nullable JsonObject body;
     private final Instant now;
 
     /**
@@ -48,7 +69,27 @@ public final class LogParameters {
                         request.getInputStream(),
                         request.getContentLengthLong(),
                         BodyFilter.memory(request));
-        return new LogParameters(body::raw, Instant.now());
+        var parameters = new LogParameters(body::raw, Instant.now());
+        parameters.body = body;
+        return parameters;
+    }
+
+    /**
+     * Rejects a POST of which a part would be ignored. Call this method before a query deletes or
+     * overwrites data.
+     */
+    void requireStrict(HttpServletRequest request) {
+        if (request.getQueryString() != null) {
+            throw LogErrors.validation(
+                    "This query takes no parameters in the URL. Send them in the body.");
+        }
+        String violation = Objects.requireNonNull(body).violation(WRITING_QUERY);
+        if (violation != null) throw LogErrors.validation(violation);
+        SYNONYMS.forEach(
+                (name, synonym) -> {
+                    if (has(name) && has(synonym))
+                        throw LogErrors.validation(name + " cannot be combined with " + synonym);
+                });
     }
 
     /** Reads the parameters from the query string. */

@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -35,6 +36,7 @@ public final class DropStreamController {
 
     @DeleteMapping("/api/v1/indexes/{name}")
     @RoutePolicy(access = Access.ADMIN, traits = Trait.SCOPED)
+    @Destructive(parameters = "dry_run")
     @ResponseBody
     Map<String, Object> drop(HttpServletRequest request, Deadline deadline) {
         boolean dryRun = isDryRun(request.getQueryString());

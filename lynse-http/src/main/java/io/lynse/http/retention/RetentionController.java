@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -53,6 +54,9 @@ public final class RetentionController {
     /** Without {@code confirm}, only reports what the change would delete. */
     @PostMapping("/cluster/set-retention")
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive(
+            members = {RETENTION, STREAM, MAX_SIZE, REMOVE, "accept_clock", "confirm"},
+            conditions = {RETENTION, STREAM, MAX_SIZE})
     Envelope set(JsonObject body, Deadline deadline) {
         if (body.has(STREAM) || body.has(MAX_SIZE) || body.has(REMOVE))
             return setRule(body, deadline);

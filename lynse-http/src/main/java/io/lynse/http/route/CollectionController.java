@@ -1,7 +1,11 @@
 package io.lynse.http.route;
 
+import static io.lynse.model.CollectionProperties.EXPIRE_AFTER;
+import static io.lynse.model.CollectionProperties.EXPIRE_FIELD;
+
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.CatalogOperations.IntegerRouting;
+import io.lynse.backend.FilterOperations;
 import io.lynse.backend.MaintenanceOperations;
 import io.lynse.backend.MaintenanceOperations.StoragePath;
 import io.lynse.backend.ReadOperations;
@@ -9,25 +13,33 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.embedding.EmbeddingOptions;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionOptions;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
+import io.lynse.model.ExpiryRule;
 import io.lynse.model.Names;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.ReadContext;
+import io.lynse.model.page.RowScope;
 import io.lynse.model.text.Embedder;
+
+import jakarta.servlet.http.HttpServletRequest;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +73,14 @@ final class CollectionController {
                             CollectionOptions.NAMES.stream())
                     .toList();
 
+    private static final StrictRequest DESTRUCTIVE_OPEN =
+            new StrictRequest(OPEN_KEYS, List.of(), List.of());
+
     private final RouteContext context;
     private final CatalogOperations catalog;
     private final ReadOperations reads;
     private final MaintenanceOperations maintenance;
+    private final FilterOperations filters;
     private final Embedder embedder;
 
     CollectionController(
@@ -72,7 +88,9 @@ final class CollectionController {
             CatalogOperations catalog,
             ReadOperations reads,
             MaintenanceOperations maintenance,
+            FilterOperations filters,
             Embedder embedder) {
+        this.filters = filters;
         this.context = context;
         this.catalog = catalog;
         this.reads = reads;
@@ -84,7 +102,8 @@ final class CollectionController {
     @RoutePolicy(
             access = Access.ANY,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.MAY_ACT_AS_ADMIN})
-    Envelope open(JsonObject body, Deadline deadline) {
+    Envelope open(
+            JsonObject body, HttpServletRequest request, RequestMemory memory, Deadline deadline) {
         CollectionName given = body.unresolvedCollection();
         var spec =
                 new CollectionSpec(
@@ -96,7 +115,13 @@ final class CollectionController {
         Boolean autoCompact = body.has(AUTO_COMPACT) ? body.flag(AUTO_COMPACT, false) : null;
         if (autoCompact != null) Caller.require(Access.ADMIN, "Setting auto_compact");
         Map<String, String> properties = properties(body);
-        rejectUnknownExpiryKeys(body, properties);
+        rejectLostDuration(body, properties);
+        boolean setsExpiry = CollectionOptions.EXPIRY.stream().anyMatch(properties::containsKey);
+        // Released clients may send unknown keys, which are harmless if nothing is deleted.
+        if (setsExpiry || dropIfExists || Boolean.TRUE.equals(autoCompact)) {
+            DESTRUCTIVE_OPEN.checkQuery(request.getQueryString());
+            body.check(DESTRUCTIVE_OPEN);
+        }
         if (!properties.isEmpty()) Caller.require(Access.ADMIN, "Setting options or properties");
         if (!properties.isEmpty() || Boolean.TRUE.equals(autoCompact))
             catalog.requirePropertySupport(deadline);
@@ -127,23 +152,46 @@ final class CollectionController {
                                 .formatted(info.elementType().text(), spec.elementType().text()));
             }
         }
+        Envelope envelope = Envelope.of(name);
+        if (setsExpiry) {
+            ExpiryRule.of(change.applyTo(CollectionProperties.of(current)).values())
+                    .ifPresent(
+                            rule ->
+                                    envelope.with(
+                                            "expiring_rows",
+                                            countExpired(name, rule, memory, deadline)));
+        }
         if (!properties.isEmpty()) setProperties(name, change, deadline);
         if (autoCompact != null) setAutoCompact(name, autoCompact, deadline);
-        Envelope envelope = Envelope.of(name);
         IntegerRouting routing = catalog.integerRouting(name, deadline);
         return routing.present() ? envelope.with("config", config(info, routing)) : envelope;
     }
 
-    /**
-     * If a misspelled {@code expire_after} were ignored, rows would expire early. Other unknown
-     * keys are ignored unless the request sets an expiry option, because released clients may send
-     * them.
-     */
-    private static void rejectUnknownExpiryKeys(JsonObject body, Map<String, String> properties) {
+    /** If a misspelled or null {@code expire_after} were ignored, rows would expire early. */
+    private static void rejectLostDuration(JsonObject body, Map<String, String> properties) {
         CollectionOptions.rejectMisspelledExpiry(body.fields());
         CollectionOptions.rejectMisspelledExpiry(properties.keySet());
-        if (CollectionOptions.EXPIRY.stream().anyMatch(properties::containsKey))
-            body.allowOnly(OPEN_KEYS.toArray(String[]::new));
+        if (!properties.getOrDefault(EXPIRE_FIELD, "").isEmpty()
+                && !properties.containsKey(EXPIRE_AFTER)
+                && body.fields().contains(EXPIRE_AFTER)) throw CollectionOptions.emptyDuration();
+    }
+
+    /**
+     * Returns the number of live rows that have already expired under a rule, or null if they
+     * cannot be counted. An unavailable shard group must not prevent the correction of a rule.
+     */
+    private @Nullable Long countExpired(
+            CollectionName name, ExpiryRule rule, RequestMemory memory, Deadline deadline) {
+        try {
+            return filters.count(
+                    name,
+                    new RowScope(rule.expiredAt(Instant.now()), RowScope.Tombstones.EXCLUDE),
+                    memory,
+                    ReadContext.defaults(),
+                    deadline.atMost(Duration.ofNanos(deadline.remainingNanos() / 2)));
+        } catch (LynseException unavailable) {
+            return null;
+        }
     }
 
     private boolean hasRows(CollectionName name, Deadline deadline) {
@@ -210,6 +258,7 @@ final class CollectionController {
     @RoutePolicy(
             access = Access.ADMIN,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY})
+    @Destructive(members = {"database_name", "collection_name"})
     Envelope drop(JsonObject body, Deadline deadline) {
         CollectionName name = body.unresolvedCollection();
         catalog.dropCollection(name, deadline);

@@ -4,11 +4,14 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.model.Deadline;
 import io.lynse.model.Names;
+
+import jakarta.servlet.http.HttpServletRequest;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -17,6 +20,9 @@ import org.springframework.web.bind.annotation.PostMapping;
 /** The routes that create, drop and list databases. */
 @Controller
 final class DatabaseController {
+
+    private static final StrictRequest REPLACEMENT =
+            StrictRequest.ofMembers("database_name", "drop_if_exists");
 
     private final RouteContext context;
     private final CatalogOperations catalog;
@@ -36,12 +42,16 @@ final class DatabaseController {
     @RoutePolicy(
             access = Access.ANY,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.MAY_ACT_AS_ADMIN})
-    Envelope create(JsonObject body, Deadline deadline) {
+    Envelope create(JsonObject body, HttpServletRequest request, Deadline deadline) {
         String name = body.database();
         boolean dropIfExists = body.flag("drop_if_exists", false);
         // Clients also use this route to open an existing database, which any key may do.
         if (Caller.isAdmin() || dropIfExists || !catalog.databaseExists(name)) {
             Caller.require(Access.ADMIN, "Creating or replacing a database");
+            if (dropIfExists) {
+                REPLACEMENT.checkQuery(request.getQueryString());
+                body.check(REPLACEMENT);
+            }
             catalog.createDatabase(name, dropIfExists, deadline);
             context.audit("create_database", name, null);
         }
@@ -52,6 +62,7 @@ final class DatabaseController {
     @RoutePolicy(
             access = Access.ADMIN,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY})
+    @Destructive(members = "database_name")
     Envelope drop(JsonObject body, Deadline deadline) {
         String name = body.database();
         catalog.dropDatabase(name, deadline);

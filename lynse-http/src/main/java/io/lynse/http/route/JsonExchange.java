@@ -4,6 +4,7 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
@@ -76,15 +77,20 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
                             (JsonObject) request.getAttribute(JsonObject.class.getName()),
                             parameter.hasParameterAnnotation(AllowsPartial.class)));
         }
-        if (type == JsonReader.class) return FastPathServlet.json(request);
+        StrictRequest rules =
+                DestructiveRequests.rulesOf(parameter.getMethodAnnotation(Destructive.class));
+        if (type == JsonReader.class) {
+            JsonReader json = FastPathServlet.json(request);
+            return rules == null ? json : json.checking(rules);
+        }
         FastPathServlet.requireJson(request.getContentType());
-        return store(
-                request,
+        JsonObject body =
                 JsonObject.read(
-                                request.getInputStream(),
-                                request.getContentLengthLong(),
-                                BodyFilter.memory(request))
-                        .resolvingWith(catalog::resolve));
+                        request.getInputStream(),
+                        request.getContentLengthLong(),
+                        BodyFilter.memory(request));
+        if (rules != null) body.check(rules);
+        return store(request, body.resolvingWith(catalog::resolve));
     }
 
     /** Stores an argument in the request, for later arguments and for the response. */

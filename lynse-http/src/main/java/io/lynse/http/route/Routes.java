@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Role;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.servlet.HandlerExceptionResolver;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 import java.util.ArrayList;
@@ -37,7 +38,12 @@ public class Routes {
     CollectionController collectionController(
             RouteContext routeContext, Backend backend, Embedder embedder) {
         return new CollectionController(
-                routeContext, backend.catalog(), backend.reads(), backend.maintenance(), embedder);
+                routeContext,
+                backend.catalog(),
+                backend.reads(),
+                backend.maintenance(),
+                backend.filters(),
+                embedder);
     }
 
     @Bean
@@ -76,6 +82,11 @@ public class Routes {
             @Override
             public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
                 resolvers.add(exchange);
+            }
+
+            @Override
+            public void addInterceptors(InterceptorRegistry registry) {
+                registry.addInterceptor(new DestructiveRequests());
             }
 
             @Override

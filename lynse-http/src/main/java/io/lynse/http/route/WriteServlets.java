@@ -5,6 +5,7 @@ import io.lynse.backend.WriteOperations;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.meter.RequestActivity;
@@ -32,6 +33,21 @@ import java.io.IOException;
 
 /** The fast-path routes that write rows, in JSON and binary form. */
 final class WriteServlets {
+
+    /** An upsert overwrites rows, so it must not ignore a condition such as {@code where}. */
+    private static final StrictRequest JSON_UPSERT =
+            StrictRequest.ofMembers("database_name", "collection_name", "ids", "vectors", "fields");
+
+    private static final StrictRequest BINARY_UPSERT =
+            StrictRequest.ofParameters(
+                    "database_name",
+                    "collection_name",
+                    "dim",
+                    "n_vectors",
+                    "return_ids",
+                    "vector_encoding",
+                    "ids_encoding",
+                    "ids_start");
 
     private final CatalogOperations catalog;
     private final WriteOperations writes;
@@ -110,6 +126,10 @@ final class WriteServlets {
         void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline)
                 throws IOException {
             JsonReader json = json(request);
+            if (kind == WriteKind.UPSERT) {
+                JSON_UPSERT.checkQuery(request.getQueryString());
+                json.checking(JSON_UPSERT);
+            }
             String database = null;
             String collection = null;
             Ids ids = null;
@@ -192,6 +212,7 @@ final class WriteServlets {
         @Override
         void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline)
                 throws IOException {
+            if (kind == WriteKind.UPSERT) BINARY_UPSERT.checkQuery(request.getQueryString());
             QueryParameters parameters = query(request);
             CollectionName name = catalog.resolve(parameters.collection());
             int dimension = parameters.nonNegativeInt("dim");

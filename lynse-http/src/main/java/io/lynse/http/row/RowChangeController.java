@@ -6,6 +6,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.meter.RequestActivity;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.RouteContext;
@@ -36,35 +37,9 @@ import org.springframework.web.bind.annotation.PostMapping;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The routes that replace whole rows and update parts of rows. They reject unknown keys, because a
- * misspelled condition would otherwise change rows that the client meant to keep.
- */
+/** The routes that replace whole rows and update parts of rows. */
 @Controller
 final class RowChangeController {
-
-    private static final List<String> REPLACE_KEYS =
-            List.of(
-                    "database_name",
-                    "collection_name",
-                    "ids",
-                    "vectors",
-                    "attachments",
-                    "where",
-                    "fields",
-                    "mode");
-    private static final List<String> UPDATE_KEYS =
-            List.of(
-                    "database_name",
-                    "collection_name",
-                    "ids",
-                    "vectors",
-                    "attachments",
-                    "where",
-                    "overwrite",
-                    "unset",
-                    "set",
-                    "set_path");
 
     /** The heap bytes of the objects that describe the main vector of one updated row. */
     private static final long MAIN_VECTOR_BYTES = 256;
@@ -92,12 +67,24 @@ final class RowChangeController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
+    @Destructive(
+            members = {
+                "database_name",
+                "collection_name",
+                "ids",
+                "vectors",
+                "attachments",
+                "where",
+                "fields",
+                "mode"
+            },
+            conditions = {"where", "mode"})
     Envelope replace(
             JsonReader json,
             @Nullable IdempotencyKey idempotencyKey,
             RequestMemory memory,
             Deadline deadline) {
-        var shared = new SharedKeys(json, REPLACE_KEYS);
+        var shared = new SharedKeys(json);
         JsonReader.FieldRows fields = null;
         Presence presence = Presence.ANY;
         for (String key; (key = json.nextKey()) != null; ) {
@@ -136,12 +123,26 @@ final class RowChangeController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
+    @Destructive(
+            members = {
+                "database_name",
+                "collection_name",
+                "ids",
+                "vectors",
+                "attachments",
+                "where",
+                "overwrite",
+                "unset",
+                "set",
+                "set_path"
+            },
+            conditions = "where")
     Envelope update(
             JsonReader json,
             @Nullable IdempotencyKey idempotencyKey,
             RequestMemory memory,
             Deadline deadline) {
-        var shared = new SharedKeys(json, UPDATE_KEYS);
+        var shared = new SharedKeys(json);
         Fields overwrite = null;
         Fields set = null;
         KeyPath setPath = null;
@@ -240,7 +241,6 @@ final class RowChangeController {
     /** Collects the keys that both routes have. */
     private final class SharedKeys {
         private final JsonReader json;
-        private final List<String> allowed;
         private @Nullable String database;
         private @Nullable String collection;
         private @Nullable Ids ids;
@@ -248,9 +248,8 @@ final class RowChangeController {
         private @Nullable List<VectorChanges> attachments;
         private @Nullable Condition where;
 
-        SharedKeys(JsonReader json, List<String> allowed) {
+        SharedKeys(JsonReader json) {
             this.json = json;
-            this.allowed = allowed;
         }
 
         void read(String key) {
@@ -267,7 +266,7 @@ final class RowChangeController {
                                                         + " dimension");
                 case "attachments" -> attachments = json.isNull() ? null : json.attachments();
                 case "where" -> where = RequestValues.condition(json.textOrNull());
-                default -> throw json.unknown(allowed);
+                default -> json.skip(); // the reader has rejected unknown keys
             }
         }
 

@@ -6,6 +6,7 @@ import io.lynse.backend.ReadOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.ResponseLimit;
@@ -56,6 +57,9 @@ final class TombstoneController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
+    @Destructive(
+            members = {"database_name", "collection_name", "ids", "where"},
+            conditions = {"ids", "where"})
     Envelope delete(
             JsonObject body,
             @Nullable IdempotencyKey key,
@@ -124,6 +128,7 @@ final class TombstoneController {
 
     @PostMapping("/compact")
     @RoutePolicy(access = Access.ADMIN, traits = Trait.SCOPED)
+    @Destructive(members = {"database_name", "collection_name"})
     Envelope compact(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         long removed = maintenance.compact(name, deadline);

@@ -8,6 +8,7 @@ import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.logs.LogEnvelope;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -68,6 +69,7 @@ final class LookupController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.BINARY_BODY})
+    @Destructive(parameters = {"encoding", "delimiter", "header_line", "decimal"})
     void upload(
             @PathVariable("name") String given,
             QueryParameters parameters,
@@ -114,6 +116,7 @@ final class LookupController {
 
     @DeleteMapping(TABLE)
     @RoutePolicy(access = Access.WRITE, traits = Trait.SCOPED)
+    @Destructive
     void delete(
             @PathVariable("name") String given, Deadline deadline, HttpServletResponse response) {
         String name = LookupTables.checkedName(given);

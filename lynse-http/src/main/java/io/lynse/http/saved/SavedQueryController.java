@@ -4,6 +4,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -101,6 +102,7 @@ final class SavedQueryController {
 
     @DeleteMapping(QUERY)
     @RoutePolicy(access = Access.ADMIN, traits = Trait.SCOPED)
+    @Destructive
     void delete(
             @PathVariable("id") String id,
             RequestMemory memory,

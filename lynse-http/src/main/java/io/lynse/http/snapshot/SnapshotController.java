@@ -3,6 +3,7 @@ package io.lynse.http.snapshot;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
@@ -49,6 +50,7 @@ final class SnapshotController {
     @RoutePolicy(
             access = Access.ADMIN,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.LONG_RUNNING})
+    @Destructive(members = {"database_name", "collection_name", "snapshot_path", "overwrite"})
     Envelope restoreCollection(JsonObject body) {
         CollectionName name = body.unresolvedCollection();
         SnapshotLocation source = root(body).locate("snapshot", body.text("snapshot_path"));
@@ -73,6 +75,7 @@ final class SnapshotController {
     @RoutePolicy(
             access = Access.ADMIN,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.LONG_RUNNING})
+    @Destructive(members = {"database_name", "collection_name", "export_path", "overwrite"})
     Envelope importCollection(JsonObject body) {
         CollectionName name = body.unresolvedCollection();
         SnapshotLocation source = root(body).locate("export", body.text("export_path"));
@@ -99,6 +102,7 @@ final class SnapshotController {
     @RoutePolicy(
             access = Access.ADMIN,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.LONG_RUNNING})
+    @Destructive(members = {"database_name", "snapshot_path", "overwrite"})
     Envelope restoreDatabase(JsonObject body) {
         String name = body.database();
         SnapshotLocation source = root(body).locate("snapshot", body.text("snapshot_path"));

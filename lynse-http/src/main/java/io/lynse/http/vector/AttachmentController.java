@@ -3,6 +3,7 @@ package io.lynse.http.vector;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.VectorFieldOperations;
 import io.lynse.http.codec.JsonReader;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
@@ -45,6 +46,7 @@ final class AttachmentController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
+    @Destructive(members = {"database_name", "collection_name", "field_name", "ids", "vectors"})
     Envelope addNamed(
             JsonReader json,
             @Nullable IdempotencyKey idempotencyKey,
@@ -92,6 +94,7 @@ final class AttachmentController {
     @RoutePolicy(
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
+    @Destructive(members = {"database_name", "collection_name", "ids", "vectors"})
     Envelope addSparse(
             JsonReader json,
             @Nullable IdempotencyKey idempotencyKey,

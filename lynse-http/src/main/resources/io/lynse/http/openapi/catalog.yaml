@@ -32,14 +32,14 @@ Collections:
         description~: string|null
         shards~: {type: integer, nullable: true, minimum: 1, example: 1, description: "The number of shard groups of a new collection, at most the number of groups. A standalone node has one."}
         auto_compact~: {type: boolean, nullable: true, example: false, description: "Turns the automatic removal of deleted rows on or off, also for an existing collection."}
-        language~: {type: string, nullable: true, description: "The language for stemming and stop words, such as english. An empty string removes this option, and each of the next four."}
+        language~: {type: string, nullable: true, description: "The language for stemming and stop words, such as english. An empty string removes this option, and each of the next three."}
         embed_field~: {type: string, nullable: true, description: "The text field from which the server computes vectors."}
         embedding_model~: {type: string, nullable: true, description: "The model of the collection's vectors. With embed_field, the default is the server's model."}
         expire_field~: {type: string, nullable: true, description: "The time field that determines when a row expires."}
-        expire_after~: {type: string, nullable: true, description: "The duration from that time until the row expires, such as 30d."}
+        expire_after~: {type: string, minLength: 1, description: "The duration from that time until the row expires, such as 30d. An empty expire_field removes it."}
         properties~: {type: object, nullable: true, additionalProperties: {type: string}, example: {owner: search-team}, description: "Sets these properties, and keeps the others."}
         drop_if_exists: *off
-      params: {<<: *collection, config~: CollectionConfig}
+      params: {<<: *collection, config~: CollectionConfig, expiring_rows~: integer|null}
     POST /drop_collection: {summary: Drop a collection, body: *collection, params: {database_name: string, collection_name: string}}
     POST /is_collection_exists: {summary: Check whether a collection exists, body: *collection, params: {exists: boolean}}
     POST /get_collection_config: {summary: Read a collection's settings, body: *collection, params: {config: CollectionConfig}}

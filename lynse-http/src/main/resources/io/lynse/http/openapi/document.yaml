@@ -46,6 +46,7 @@ schemas:
   Vector: {type: array, items: number, minItems: 1, maxItems: 16384, example: [1, 0]}
   Vectors: {type: array, items: Vector, minItems: 1, maxItems: $MAX_BATCH, example: [[1, 0]]}
   Filter: {type: string, nullable: true, description: A filter expression over the fields., example: year >= 2020}
+  WriteFilter: {type: string, description: A filter expression over the fields. It cannot be null or empty., example: year >= 2020}
 
 shared:
   - &off {type: boolean, default: false}

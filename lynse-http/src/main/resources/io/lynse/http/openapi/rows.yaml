@@ -39,8 +39,8 @@ Writes:
         vectors~: Vectors
         fields~: {type: array, nullable: true, items: object, example: [{year: 2024}]}
         attachments~: *attachments
-        mode: {type: string, nullable: true, enum: [upsert, insert, update, null], default: upsert}
-        where~: Filter
+        mode: {type: string, enum: [upsert, insert, update], default: upsert}
+        where~: WriteFilter
       params: {changed: integer}
     POST /update:
       summary: Change parts of existing rows
@@ -57,7 +57,7 @@ Writes:
           anyOf: [string|null, {type: array, items: string, minItems: 1, maxItems: 64}]
         vectors~: {type: array, nullable: true, items: Vector, minItems: 1, maxItems: $MAX_BATCH, example: [[1, 0]]}
         attachments~: *attachments
-        where~: Filter
+        where~: WriteFilter
       params: {changed: integer}
     POST /add_named_vectors:
       summary: Attach named vectors to existing rows
@@ -88,7 +88,7 @@ Writes:
       summary: Mark rows as deleted
       description: Requires ids, where or both. With both, deletes the given ids that match.
       headers: *idempotent
-      body: {<<: *collection, ids~: Ids, where~: Filter}
+      body: {<<: *collection, ids~: Ids, where~: WriteFilter}
       params: {status: string, deleted~: integer}
     POST /restore: {summary: Undelete rows, headers: *idempotent, body: {<<: *collection, ids: Ids}, params: {status: string}}
     POST /compact: {summary: Remove deleted rows permanently, body: *collection, params: {vectors_removed: integer}}

@@ -199,10 +199,14 @@ class CorruptNodeIT {
                             "/head",
                             "/collection_shape",
                             "/compact")) {
-                ApiResponse rejected =
-                        node.post(
-                                path,
-                                BAD + ",\"ids\":[3],\"vector\":[1,0],\"vectors\":[[1,1]],\"n\":1}");
+                String members =
+                        switch (path) {
+                            case "/compact" -> "";
+                            case "/delete" -> ",\"ids\":[3]";
+                            case "/add", "/upsert" -> ",\"ids\":[3],\"vectors\":[[1,1]]";
+                            default -> ",\"vector\":[1,0],\"n\":1";
+                        };
+                ApiResponse rejected = node.post(path, BAD + members + "}");
                 assertThat(rejected.status()).as(path).isEqualTo(503);
                 assertThat(rejected.json().at("/error").stringValue()).as(path).isEqualTo(reason);
             }
