@@ -15,7 +15,6 @@ import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
-import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.JsonValues;
 import io.lynse.qdrant.model.PointIds;
@@ -148,7 +147,7 @@ final class WritePlanner {
                         batch,
                         plain ? List.of() : attachments,
                         presence,
-                        FilterTranslator.translate(updateFilter, schema)));
+                        WriteFilters.translate(updateFilter, schema)));
     }
 
     PointWrite updateVectors(List<PointVectors> points, Filter updateFilter) {
@@ -174,7 +173,7 @@ final class WritePlanner {
                         Ids.of(List.copyOf(rows.keySet())),
                         List.of(),
                         changes,
-                        FilterTranslator.translate(updateFilter, schema)));
+                        WriteFilters.translate(updateFilter, schema)));
     }
 
     PointWrite deleteVectors(PointsSelector points, List<String> names) {
@@ -223,8 +222,7 @@ final class WritePlanner {
 
     PointWrite delete(PointsSelector points) {
         return points.hasFilter()
-                ? new PointWrite.DeleteMatching(
-                        FilterTranslator.translate(points.getFilter(), schema))
+                ? new PointWrite.DeleteMatching(WriteFilters.translate(points.getFilter(), schema))
                 : new PointWrite.Delete(ids(points));
     }
 
@@ -232,7 +230,7 @@ final class WritePlanner {
             PointsSelector points, List<FieldChange> fields, VectorChanges vectors) {
         var matching =
                 new PointWrite.UpdateMatching(
-                        FilterTranslator.translate(points.getFilter(), schema), fields, vectors);
+                        WriteFilters.translate(points.getFilter(), schema), fields, vectors);
         return points.hasFilter() ? matching : new PointWrite.Update(matching.of(ids(points)));
     }
 

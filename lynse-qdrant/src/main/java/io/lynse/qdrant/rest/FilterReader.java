@@ -23,6 +23,20 @@ final class FilterReader {
         RequestReader.members(filter, json);
     }
 
+    /**
+     * Rejects a filter that consists of an empty {@code should}. A client builds it from an empty
+     * list of values, and it would select every point. Beside another clause, clients send an empty
+     * {@code should} to mean none.
+     */
+    static void requireAlternatives(JsonNode filter) {
+        if (filter.get("should").value() instanceof List<?> alternatives
+                && alternatives.isEmpty()
+                && CLAUSES.stream().filter(filter::has).count() == 1) {
+            throw filter.invalid(
+                    "`should` is empty. To select all points, send a filter without clauses.");
+        }
+    }
+
     static void read(Common.Condition.Builder condition, JsonNode json) {
         if (json.has("key")) {
             FieldCondition.Builder field = condition.getFieldBuilder();
@@ -48,6 +62,7 @@ final class FilterReader {
     }
 
     static void read(Common.Match.Builder match, JsonNode json) {
+        json.allowOnlyIfStrict(MATCHES);
         List<String> kinds = MATCHES.stream().filter(json::has).toList();
         if (kinds.size() != 1) throw json.invalid("expected exactly " + JsonNode.oneOf(MATCHES));
         String kind = kinds.getFirst();
@@ -82,6 +97,7 @@ final class FilterReader {
             RequestReader.members(field.getRangeBuilder(), json);
             return;
         }
+        json.allowOnlyIfStrict(BOUNDS);
         DatetimeRange.Builder range = field.getDatetimeRangeBuilder();
         for (String bound : BOUNDS) {
             if (json.has(bound)) {

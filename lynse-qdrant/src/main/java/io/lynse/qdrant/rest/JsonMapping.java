@@ -22,8 +22,13 @@ import java.util.regex.Pattern;
  * @param members the fields that have a key
  * @param unwrapped whether the JSON is that of the one field that is set, without an object
  * @param alternatives the keys of which exactly one must be present; empty if there is no choice
+ * @param knownKeys the keys that the object may have in a request that deletes or overwrites data
  */
-record JsonMapping(List<Member> members, boolean unwrapped, List<String> alternatives) {
+record JsonMapping(
+        List<Member> members,
+        boolean unwrapped,
+        List<String> alternatives,
+        List<String> knownKeys) {
     /**
      * A field with its key.
      *
@@ -117,6 +122,20 @@ record JsonMapping(List<Member> members, boolean unwrapped, List<String> alterna
                     lon lat top_left bottom_right center radius exterior GeoLineString.points
                     """);
 
+    private static final List<String> SELECTOR_KEYS = List.of("points", "filter");
+
+    /** The keys without a member that a reader handles, or that cannot change a write. */
+    private static final Map<String, List<String>> OTHER_KEYS =
+            Map.ofEntries(
+                    Map.entry("UpsertPoints", List.of("batch")),
+                    Map.entry("PointStructList", List.of("batch")),
+                    // A client can write back the points that a search returned.
+                    Map.entry("PointStruct", List.of("version", "score", "order_value")),
+                    Map.entry("DeletePoints", SELECTOR_KEYS),
+                    Map.entry("ClearPayloadPoints", SELECTOR_KEYS),
+                    Map.entry("ClearPayload", SELECTOR_KEYS),
+                    Map.entry("FieldCondition", List.of("range")));
+
     private static final Pattern WORD_BOUNDARY = Pattern.compile("(?<=[a-z])(?=[A-Z])");
     private static final Map<Descriptor, JsonMapping> MAPPINGS = new ConcurrentHashMap<>();
     private static final Map<EnumValueDescriptor, String> ENUM_NAMES = new ConcurrentHashMap<>();
@@ -145,7 +164,20 @@ record JsonMapping(List<Member> members, boolean unwrapped, List<String> alterna
         return new JsonMapping(
                 List.copyOf(members),
                 UNWRAPPED.contains(type.getName()),
-                List.copyOf(alternatives));
+                List.copyOf(alternatives),
+                knownKeys(type, members));
+    }
+
+    private static List<String> knownKeys(Descriptor type, List<Member> members) {
+        var keys = new ArrayList<String>();
+        for (Member member : members) {
+            keys.add(member.key());
+            if (member.alias() != null) keys.add(member.alias());
+        }
+        keys.addAll(OTHER_KEYS.getOrDefault(type.getName(), List.of()));
+        if (type.findFieldByName("points_selector") != null) keys.addAll(SELECTOR_KEYS);
+        if (type.findFieldByName("wait") != null) keys.addAll(UrlReader.WRITE_OPTIONS);
+        return List.copyOf(keys);
     }
 
     /** Returns the JSON name of an enum value, or an empty string if the value means "not set". */

@@ -19,18 +19,31 @@ final class JsonNode {
     private final @Nullable Object value;
     private final @Nullable JsonNode parent;
     private final Object step; // a key or an index
+    private final boolean isStrict;
 
-    private JsonNode(@Nullable Object value, @Nullable JsonNode parent, Object step) {
+    private JsonNode(@Nullable Object value, JsonNode parent, Object step) {
+        this(value, parent, step, parent.isStrict);
+    }
+
+    private JsonNode(
+            @Nullable Object value, @Nullable JsonNode parent, Object step, boolean isStrict) {
+        this.isStrict = isStrict;
         this.value = value;
         this.parent = parent;
         this.step = step;
     }
 
-    static JsonNode parse(InputStream body, long bodyBytes, RequestMemory memory) {
+    /**
+     * @param isStrict whether the request deletes or overwrites data, and so may not have unknown
+     *     keys
+     */
+    static JsonNode parse(
+            InputStream body, long bodyBytes, RequestMemory memory, boolean isStrict) {
         return new JsonNode(
                 JsonTree.parse(body, bodyBytes, BodyLayout.REQUEST, memory, JsonNode::formatError),
                 null,
-                "");
+                "",
+                isStrict);
     }
 
     /** Returns a value of one of the types that {@link JsonTree} lists. */
@@ -80,10 +93,22 @@ final class JsonNode {
     /** Rejects an object that has any other key. */
     void allowOnly(List<String> allowed) {
         for (Object key : object().keySet()) {
-            if (!allowed.contains(key)) {
-                throw invalid("unknown field `" + abridged(key) + "`, expected " + oneOf(allowed));
-            }
+            if (!allowed.contains(key)) throw unknown(key, allowed);
         }
+    }
+
+    /** In a strict request, rejects an object in which any other key has a value. */
+    void allowOnlyIfStrict(List<String> allowed) {
+        if (!isStrict) return;
+        object().forEach(
+                        (key, member) -> {
+                            if (member != null && !allowed.contains(key))
+                                throw unknown(key, allowed);
+                        });
+    }
+
+    private HttpRejection unknown(Object key, List<String> allowed) {
+        return invalid("unknown field `" + abridged(key) + "`, expected " + oneOf(allowed));
     }
 
     List<JsonNode> elements() {

@@ -39,7 +39,8 @@ import java.util.Map;
 
 /**
  * Fills protobuf messages from JSON. Messages with a regular shape follow their {@link
- * JsonMapping}. Unknown keys are ignored, as in Qdrant, except in filters and payload selectors.
+ * JsonMapping}. Unknown keys are ignored, as in Qdrant, except in filters, in payload selectors,
+ * and in requests that delete or overwrite data.
  */
 final class RequestReader {
     private static final WithPayloadSelector WHOLE_PAYLOAD =
@@ -129,6 +130,7 @@ final class RequestReader {
     /** Reads the keys of an object into the fields that its {@link JsonMapping} lists. */
     static void members(Message.Builder target, JsonNode json) {
         JsonMapping mapping = JsonMapping.of(target.getDescriptorForType());
+        json.allowOnlyIfStrict(mapping.knownKeys());
         Map<?, ?> object = json.object();
         for (String key :
                 NEWER_KEYS.getOrDefault(target.getDescriptorForType().getName(), List.of())) {
@@ -269,8 +271,11 @@ final class RequestReader {
         if (!json.has("points") && !json.has("filter")) {
             throw json.invalid("Either list of point ids (`points`) or `filter` must be provided");
         }
+        JsonNode filter = json.get("filter");
+        if (filter.isPresent()) FilterReader.requireAlternatives(filter);
         PointsSelector.Builder selector = PointsSelector.newBuilder();
-        members(selector, json);
+        String key = filter.isPresent() ? "filter" : "points";
+        set(selector, key, json.get(key));
         return selector.build();
     }
 

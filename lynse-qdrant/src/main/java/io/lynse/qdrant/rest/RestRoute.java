@@ -3,6 +3,7 @@ package io.lynse.qdrant.rest;
 import com.google.protobuf.Message;
 
 import io.lynse.http.codec.JsonOut;
+import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.qdrant.model.QdrantErrors;
@@ -15,12 +16,32 @@ import io.qdrant.client.grpc.Points.SearchBatchPoints;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** A route of Qdrant's REST API, which either maps to an operation or is refused. */
 public final class RestRoute {
+    /** The operations that delete or overwrite data. */
+    private static final Set<String> DESTRUCTIVE =
+            Set.of(
+                    "qdrant.Collections/Delete",
+                    "qdrant.Points/Upsert",
+                    "qdrant.Points/Delete",
+                    "qdrant.Points/UpdateVectors",
+                    "qdrant.Points/DeleteVectors",
+                    "qdrant.Points/SetPayload",
+                    "qdrant.Points/OverwritePayload",
+                    "qdrant.Points/DeletePayload",
+                    "qdrant.Points/ClearPayload",
+                    "qdrant.Points/UpdateBatch");
+
+    private static final StrictRequest DESTRUCTIVE_URL =
+            new StrictRequest(List.of(), List.of(), UrlReader.WRITE_OPTIONS);
+
     private final String method;
     private final String path;
     private final @Nullable String operation;
@@ -72,6 +93,20 @@ public final class RestRoute {
         return refusedFeature;
     }
 
+    private boolean isDestructive() {
+        return operation != null && DESTRUCTIVE.contains(operation);
+    }
+
+    /**
+     * If the route deletes or overwrites data, rejects what {@link #decode} would not read: an
+     * unknown parameter, or the body of a {@code DELETE}.
+     */
+    public void rejectUnreadParts(@Nullable String query, InputStream body) throws IOException {
+        if (!isDestructive()) return;
+        DESTRUCTIVE_URL.checkQuery(query);
+        if (method.equals("DELETE")) StrictRequest.requireNoBody(body);
+    }
+
     /**
      * Returns the request of the operation.
      *
@@ -90,7 +125,7 @@ public final class RestRoute {
         UrlReader.readPath(request, pathVariables);
         UrlReader.readQuery(request, queryParameter);
         if (!method.equals("GET") && !method.equals("DELETE")) {
-            RequestReader.read(request, JsonNode.parse(body, bodyBytes, memory));
+            RequestReader.read(request, JsonNode.parse(body, bodyBytes, memory, isDestructive()));
         }
         // In protobuf, each search of a batch repeats the name of the collection.
         switch (request) {

@@ -16,12 +16,16 @@ import io.qdrant.client.grpc.Points.WriteOrderingType;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Copies the path variables and query parameters of a request into its message. */
 final class UrlReader {
+    /** The parameters of a write. None of them selects points. */
+    static final List<String> WRITE_OPTIONS = List.of("wait", "ordering", "timeout");
+
     private static final Pattern UNSIGNED = Pattern.compile("[0-9]{1,20}");
 
     private UrlReader() {}

@@ -81,6 +81,7 @@ final class VectorReader {
     static List<PointStruct> batch(JsonNode upsert) {
         if (!upsert.has("batch")) throw upsert.invalid("missing field `points` or `batch`");
         JsonNode batch = upsert.get("batch");
+        batch.allowOnlyIfStrict(List.of("ids", "vectors", "payloads"));
         List<PointStruct.Builder> points = new ArrayList<>();
         for (JsonNode id : batch.require("ids").elements()) {
             points.add(PointStruct.newBuilder().setId(id(id)));

@@ -118,6 +118,7 @@ final class RestPort extends QdrantPort {
         Dispatcher calls = dispatcher.get();
         Deadline deadline = calls.deadline();
         try {
+            rest.rejectUnreadParts(in.getQueryString(), in.getInputStream());
             Message request =
                     rest.decode(
                             variables(path, in.getRequestURI()),

@@ -117,6 +117,14 @@ class WritePlannerTest {
                     update_vectors{points{id{num:1} vectors{}}} | 422 | points[0].vector
                     delete_vectors{points_selector{filter{}} vectors{}} | 422 | vector names
                     delete_points{} | 400 | point ids or filter
+                    delete_points{points{filter{must{}}}} | 400 | an empty condition
+                    delete_points{points{filter{should{filter{}}}}} | 400 | an empty inner filter
+                    delete_points{points{filter{must{nested{key:'a' filter{}}}}}} | 400 | an empty inner filter
+                    delete_points{points{filter{must{filter{must{field{key:'a' range{}}}}}}}} | 400 | without a bound
+                    delete_points{points{filter{must{field{key:'a' match{prefix:''}}}}}} | 400 | an empty prefix
+                    delete_points{points{filter{must{field{key:'a' match{integer:1} range{lt:5}}}}}} | 400 | several tests
+                    clear_payload{points{filter{must{field{key:'a' datetime_range{}}}}}} | 400 | without a bound
+                    upsert{update_filter{must{field{key:'a' values_count{}}}}} | 400 | without a bound
                     clear_payload{} | 400 | point ids or filter
                     delete_payload{points_selector{filter{}} keys:'a..b'} | 400 | keys
                     """)

@@ -42,6 +42,9 @@ class RestCodecTest {
                     PUT /points | {'batch':{'ids':[1,2],'vectors':{'a':[[1],[2]]},'payloads':[null,{'k':null}]}} | points{id{num:1} vectors{vectors{vectors{key:'a' value{dense{data:1}}}}}} points{id{num:2} vectors{vectors{vectors{key:'a' value{dense{data:2}}}}} payload{key:'k' value{null_value:NULL_VALUE}}}
                     POST /points?consistency=2 | {'ids':[1]} | ids{num:1} with_payload{enable:true} read_consistency{factor:2}
                     POST /points/delete | {'filter':{}} | points{filter{}}
+                    POST /points/delete | {'filter':{'must':[]},'points':null,'shard_key':null,'newer':null} | points{filter{}}
+                    POST /points/delete | {'filter':{'must':[{'key':'a','range':{'lt':2,'gt':null}}],'should':[]}} | points{filter{must{field{key:'a' range{lt:2}}}}}
+                    PUT /points | {'points':[{'id':1,'version':0,'score':0.5,'vector':[1]}]} | points{id{num:1} vectors{vector{dense{data:1}}}}
                     POST /points/vectors/delete | {'points':[],'vector':['a']} | points_selector{points{}} vectors{names:'a'}
                     POST /points/batch | {'operations':[{'delete':{'points':[1]}},{'set_payload':{'payload':{},'filter':{},'key':'k'}},{'upsert':{'batch':{'ids':[1],'vectors':[[1]]}}}]} | operations{delete_points{points{points{ids{num:1}}}}} operations{set_payload{points_selector{filter{}} key:'k'}} operations{upsert{points{id{num:1} vectors{vector{dense{data:1}}}}}}
                     POST /points/scroll | {'limit':4294967296,'with_payload':{'exclude':['a']},'with_vectors':['v'],'order_by':{'key':'t','start_from':'1970-01-02'}} | limit:4294967295 with_payload{exclude{fields:'a'}} with_vectors{include{names:'v'}} order_by{key:'t' start_from{timestamp{seconds:86400}}}
@@ -83,6 +86,19 @@ class RestCodecTest {
                     PUT /points?timeout=0 | {'points':[]} | 422 | timeout
                     PUT /points?wait=1 | {'points':[]} | 400 | wait
                     POST /points/delete | {} | 400 | `filter`
+                    POST /points/delete | {'points':[1],'fitler':{}} | 400 | unknown field `fitler`
+                    POST /points/delete | {'filter':{'should':[],'must':null}} | 400 | `should` is empty
+                    POST /points/delete | {'filter':{'must':[{'key':'a','match':{'value':1},'rnage':{'lt':2}}]}} | 400 | filter.must[0]: unknown field `rnage`
+                    POST /points/delete | {'filter':{'must':[{'key':'a','range':{'gt':1,'le':2}}]}} | 400 | range: unknown field `le`
+                    POST /points/delete | {'filter':{'must':[{'key':'a','range':{'gt':'2020-01-01','le':'2021-01-01'}}]}} | 400 | range: unknown field `le`
+                    POST /points/delete | {'filter':{'must':[{'key':'a','values_count':{'eq':2}}]}} | 400 | unknown field `eq`
+                    POST /points/delete | {'filter':{'must':[{'key':'a','match':{'any':[1],'exept':[1]}}]}} | 400 | match: unknown field `exept`
+                    POST /points/delete | {'filter':{'must':[{'has_id':[1],'must_not':[{'has_id':[1]}]}]}} | 400 | unknown field `must_not`
+                    POST /points/batch | {'operations':[{'clear_payload':{'filter':{},'keys':['a']}}]} | 400 | clear_payload: unknown field `keys`
+                    POST /points/payload | {'points':[1],'payload':{},'kye':'a'} | 400 | unknown field `kye`
+                    PUT /points | {'points':[],'updatemode':'insert_only'} | 400 | unknown field `updatemode`
+                    PUT /points | {'points':[{'id':1,'vector':[1],'paylaod':{}}]} | 400 | points[0]: unknown field `paylaod`
+                    PUT /points | {'batch':{'ids':[1],'vectors':[[1]],'payload':[{}]}} | 400 | batch: unknown field `payload`
                     POST /points/delete | {'points':[1],'filter':{}} | 400 | `filter`
                     POST /points/delete | {'filter':{'key':'a'}} | 400 | filter: unknown field `key`
                     POST /points/delete | {'filter':{'must':[{'kye':'a'}]}} | 400 | filter.must[0]: unknown field `kye`
