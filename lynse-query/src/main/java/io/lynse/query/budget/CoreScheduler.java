@@ -1,5 +1,7 @@
 package io.lynse.query.budget;
 
+import io.lynse.model.QueryControl;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,29 +29,29 @@ final class CoreScheduler {
     private static final int FIFO_INTERVAL = 4;
 
     private static final Comparator<Ticket> PRIORITY =
-            Comparator.<Ticket>comparingLong(ticket -> ticket.usedNanos.get() / SLICE_NANOS)
+            Comparator.<Ticket>comparingLong(ticket -> ticket.account.cpuNanos() / SLICE_NANOS)
                     .thenComparingLong(ticket -> -ticket.queryNumber);
 
     /** The scheduling state of one thread of a query. */
     static final class Ticket {
         private final long queryNumber;
 
-        /** All threads of a query share this counter. */
-        private final AtomicLong usedNanos;
+        /** Adds up the time of all threads and requests of the query in this process. */
+        private final QueryControl account;
 
         private Thread thread = Thread.currentThread();
         private volatile boolean hasCore;
         private volatile long grantedAtNanos;
         private volatile long renewedAtNanos;
 
-        private Ticket(long queryNumber, AtomicLong usedNanos) {
+        private Ticket(long queryNumber, QueryControl account) {
             this.queryNumber = queryNumber;
-            this.usedNanos = usedNanos;
+            this.account = account;
         }
 
         /** Returns a ticket for another thread of the same query. */
         Ticket sibling() {
-            return new Ticket(queryNumber, usedNanos);
+            return new Ticket(queryNumber, account);
         }
 
         boolean hasCore() {
@@ -76,8 +78,10 @@ final class CoreScheduler {
         balance = cores;
     }
 
-    Ticket newQuery() {
-        return new Ticket(queries.incrementAndGet(), new AtomicLong());
+    Ticket newQuery(QueryControl control) {
+        return new Ticket(
+                queries.incrementAndGet(),
+                control.equals(QueryControl.NONE) ? new QueryControl() : control);
     }
 
     int waitingThreads() {
@@ -124,7 +128,7 @@ final class CoreScheduler {
     boolean renew(Ticket ticket) {
         if (!ticket.hasCore) return tryAcquire(ticket);
         long now = nanoClock.getAsLong();
-        ticket.usedNanos.addAndGet(now - ticket.renewedAtNanos);
+        ticket.account.addCpuNanos(now - ticket.renewedAtNanos);
         ticket.renewedAtNanos = now;
         return balance >= 0 || now - ticket.grantedAtNanos < SLICE_NANOS;
     }
@@ -163,7 +167,7 @@ final class CoreScheduler {
     private boolean revoke(Ticket ticket) {
         if (!running.remove(ticket)) return false;
         ticket.hasCore = false;
-        ticket.usedNanos.addAndGet(nanoClock.getAsLong() - ticket.renewedAtNanos);
+        ticket.account.addCpuNanos(nanoClock.getAsLong() - ticket.renewedAtNanos);
         return true;
     }
 }

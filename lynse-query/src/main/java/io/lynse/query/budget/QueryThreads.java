@@ -70,7 +70,7 @@ public final class QueryThreads {
     public static <T> T call(QueryBudget budget, Supplier<T> part) {
         QueryWork outer = QueryWork.current();
         if (outer != null) return new QueryWork(budget, outer.ticket()).run(part);
-        CoreScheduler.Ticket ticket = SCHEDULER.newQuery();
+        CoreScheduler.Ticket ticket = SCHEDULER.newQuery(budget.deadline().control());
         CompletableFuture<T> result = start(budget, ticket, part);
         if (result == null) throw exhausted();
         return await(result, budget);

@@ -1,6 +1,8 @@
 package io.lynse.query.execution;
 
 import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.Deadline;
 import io.lynse.model.text.Embedder;
 import io.lynse.query.api.DeletionOutcome;
@@ -47,9 +49,17 @@ public final class DistributedQueries implements LogQueries {
     private final Supplier<Optional<LookupTables>> lookups;
     private final Embedder embedder;
 
-    /** Creates a coordinator without lookup tables and without an embedding model. */
+    /**
+     * Creates a coordinator for a small internal request. It has no lookup tables and no embedding
+     * model, and its memory is outside the memory plan.
+     */
     public DistributedQueries(Supplier<List<QueryShard>> shards, long memoryBytesMax) {
-        this(shards, memoryBytesMax, null, Embedder.OFF);
+        this(
+                shards,
+                () -> NamePatterns.ALL,
+                new MemoryBudget("of log queries", memoryBytesMax),
+                Optional::empty,
+                Embedder.OFF);
     }
 
     /**
@@ -65,7 +75,10 @@ public final class DistributedQueries implements LogQueries {
         this(
                 shards,
                 () -> NamePatterns.ALL,
-                new MemoryBudget("of log queries", memoryBytesMax),
+                new MemoryBudget(
+                        "of log queries",
+                        MemoryPool.ofThisProcess()
+                                .open(MemoryUse.COORDINATOR_QUERIES, memoryBytesMax)),
                 () -> Optional.ofNullable(lookups),
                 embedder);
     }

@@ -1,6 +1,5 @@
 package io.lynse.query.execution;
 
-import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.query.aggregate.Aggregation.CountedFields;
 import io.lynse.query.budget.HeapCache;
@@ -27,12 +26,6 @@ final class SegmentCounts {
 
     SegmentCounts() {
         tables = new HeapCache<>(MemoryUse.SEGMENT_COUNT_CACHE);
-    }
-
-    SegmentCounts(long bytesMax) {
-        tables =
-                new HeapCache<>(
-                        MemoryPool.ofThisProcess(), MemoryUse.SEGMENT_COUNT_CACHE, bytesMax);
     }
 
     /** Returns an encoded group table, {@link #TOO_MANY}, or null if the counts are not cached. */

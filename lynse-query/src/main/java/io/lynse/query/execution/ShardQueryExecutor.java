@@ -44,8 +44,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     private final MemoryBudget memory;
     private final int pageBytesMax;
     private final ShardResultCache cache;
-    private final SegmentCounts segmentCounts =
-            new SegmentCounts(Runtime.getRuntime().maxMemory() / 128);
+    private final SegmentCounts segmentCounts = new SegmentCounts();
     private final LongAdder requests = new LongAdder();
     private final LongAdder rejectedRequests = new LongAdder();
     private final LongAdder scannedEvents = new LongAdder();
@@ -54,11 +53,10 @@ public final class ShardQueryExecutor implements AutoCloseable {
         requestsMax = settings.queuedRequestsMax();
         admission = new Semaphore(requestsMax);
         threads = new ScanThreads(settings.threads());
-        memory = new MemoryBudget("of log queries", settings.memoryBytesMax());
+        memory = settings.newMemoryBudget();
         pageBytesMax =
                 Math.clamp(settings.memoryBytesMax() / 16, 1, ShardRequest.PageSize.BYTES_MAX);
-        long eighthOfHeap = Runtime.getRuntime().maxMemory() / 8;
-        cache = new ShardResultCache(Math.min(settings.cacheBytesMax(), eighthOfHeap));
+        cache = new ShardResultCache(settings.cacheBytesMax());
     }
 
     /**

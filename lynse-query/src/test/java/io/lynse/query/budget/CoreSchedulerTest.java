@@ -3,6 +3,7 @@ package io.lynse.query.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.model.QueryControl;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CoreScheduler.Ticket;
 
@@ -23,7 +24,7 @@ class CoreSchedulerTest {
     private final List<Thread> threads = new ArrayList<>();
 
     private Ticket running() {
-        Ticket ticket = scheduler.newQuery();
+        Ticket ticket = scheduler.newQuery(QueryControl.NONE);
         assertThat(scheduler.tryAcquire(ticket)).isTrue();
         return ticket;
     }
@@ -69,7 +70,7 @@ class CoreSchedulerTest {
         Ticket longQuery = afterSlices(100);
         Ticket holder = running();
         enqueue("long", longQuery);
-        for (int i = 0; i < 8; i++) enqueue("short", scheduler.newQuery());
+        for (int i = 0; i < 8; i++) enqueue("short", scheduler.newQuery(QueryControl.NONE));
 
         scheduler.release(holder);
 
@@ -82,7 +83,7 @@ class CoreSchedulerTest {
         clock.addAndGet(CoreScheduler.SLICE_NANOS);
         assertThat(scheduler.renew(holder)).isTrue();
 
-        enqueue("other", scheduler.newQuery());
+        enqueue("other", scheduler.newQuery(QueryControl.NONE));
 
         assertThat(scheduler.renew(holder)).isFalse();
         scheduler.acquire(holder, () -> {});
@@ -92,7 +93,7 @@ class CoreSchedulerTest {
     @Test
     void aBlockedThreadLosesItsCore() throws InterruptedException {
         Ticket blocked = running();
-        enqueue("other", scheduler.newQuery());
+        enqueue("other", scheduler.newQuery(QueryControl.NONE));
 
         clock.addAndGet(CoreScheduler.LEASE_NANOS + 1);
 
@@ -108,7 +109,7 @@ class CoreSchedulerTest {
                     throw QueryBudget.timeout();
                 };
 
-        assertThatThrownBy(() -> scheduler.acquire(scheduler.newQuery(), timedOut))
+        assertThatThrownBy(() -> scheduler.acquire(scheduler.newQuery(QueryControl.NONE), timedOut))
                 .isInstanceOf(QueryException.class);
 
         assertThat(scheduler.waitingThreads()).isZero();
