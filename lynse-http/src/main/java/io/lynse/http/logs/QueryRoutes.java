@@ -130,6 +130,7 @@ final class QueryRoutes {
         if (!request.getMethod().equals("POST") || !queries.writesLookups(query))
             return gate.run(deadline -> queries.run(query, offset, limit, sink, deadline));
         Caller.require(Access.WRITE, "The command outputlookup");
+        parameters.requireStrict(request);
         if (parameters.flag("dry_run"))
             throw LogErrors.validation(
                     "dry_run applies only to delete: remove outputlookup to see the rows");
