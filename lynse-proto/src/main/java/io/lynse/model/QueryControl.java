@@ -26,7 +26,27 @@ public final class QueryControl {
     private final List<Runnable> listeners = new ArrayList<>(0);
     private final List<MemoryBudget.Share> shares = new ArrayList<>(0);
     private final AtomicLong cpuNanos = new AtomicLong();
+    private final String owner;
     private volatile @Nullable LynseError reason;
+
+    /** Creates the control of a query without an owner. */
+    public QueryControl() {
+        this("");
+    }
+
+    /**
+     * Creates a control.
+     *
+     * @param owner the name of the API key that sent the query
+     */
+    public QueryControl(String owner) {
+        this.owner = owner;
+    }
+
+    /** Returns the name of the API key that sent the query, or an empty string. */
+    public String owner() {
+        return owner;
+    }
 
     /** Removes a listener or a share. */
     public interface Registration extends AutoCloseable {

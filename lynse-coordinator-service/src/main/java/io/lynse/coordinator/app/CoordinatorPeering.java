@@ -10,8 +10,10 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.peer.PeerQueries;
 import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.http.app.HttpApi;
+import io.lynse.http.running.QueryPeers;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.tls.Tls;
@@ -57,6 +59,13 @@ class CoordinatorPeering {
     HttpPeers peers(
             CoordinatorSettings settings, LeaseElector lease, CoordinatorKeys keys, Tls tls) {
         return new HttpPeers(settings.coordinatorUri(), lease::status, keys, tls);
+    }
+
+    @Bean
+    QueryPeers queryPeers(
+            CoordinatorSettings settings, MetadataAuthority authority, HttpPeers peers) {
+        return new PeerQueries(
+                settings.coordinatorId(), () -> authority.image().coordinators().values(), peers);
     }
 
     @Bean

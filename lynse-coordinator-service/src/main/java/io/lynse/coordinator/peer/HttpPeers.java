@@ -91,7 +91,7 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
         HttpRequest request;
         try {
             request =
-                    request(uri)
+                    request(uri + PATH)
                             .POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.encode(message)))
                             .build();
         } catch (IllegalArgumentException invalidAddress) {
@@ -145,22 +145,32 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
     }
 
     private CompletableFuture<Optional<SettingsReport>> requestSettings(String uri) {
-        return CompletableFuture.completedFuture(uri)
-                .thenCompose(
-                        _ ->
-                                client.sendAsync(
-                                        request(uri).build(),
-                                        HttpResponse.BodyHandlers.limiting(
-                                                HttpResponse.BodyHandlers.ofByteArray(),
-                                                REPORT_BYTES_MAX)))
+        return call("GET", uri + PATH, REPORT_BYTES_MAX)
                 .thenApply(response -> Optional.of(SettingsReportJson.decode(response.body())))
-                .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> Optional.empty());
     }
 
-    private HttpRequest.Builder request(String uri) {
+    boolean isSelf(String uri) {
+        return uri.equals(self);
+    }
+
+    /** Sends a request without a body. The result fails if it takes too long or is too large. */
+    CompletableFuture<HttpResponse<byte[]>> call(String method, String url, int bytesMax) {
+        return CompletableFuture.completedFuture(url)
+                .thenCompose(
+                        _ ->
+                                client.sendAsync(
+                                        request(url)
+                                                .method(method, HttpRequest.BodyPublishers.noBody())
+                                                .build(),
+                                        HttpResponse.BodyHandlers.limiting(
+                                                HttpResponse.BodyHandlers.ofByteArray(), bytesMax)))
+                .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private HttpRequest.Builder request(String url) {
         var request =
-                HttpRequest.newBuilder(URI.create(uri + PATH))
+                HttpRequest.newBuilder(URI.create(url))
                         .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json");
         if (keys.api() != null) request.header("Authorization", "Bearer " + keys.api());

@@ -228,10 +228,14 @@ final class GroupReads {
                             member.uri(),
                             replaceable ? Needs.ANY_MEMBER : Needs.THIS_MEMBER,
                             longRunning,
+                            deadline.control(),
                             node -> attempt.run(node, fence, attemptDeadline));
             counts.recordServed(member.equals(group.primary()));
             return new Outcome.Succeeded<>(result);
         } catch (LynseException failed) {
+            // A cancelled call says nothing about the member, and is not retried.
+            LynseError cancellation = deadline.control().reason();
+            if (cancellation != null) throw new LynseException(cancellation, failed);
             caller.reportFailure(group.id(), member.uri(), failed.error());
             // With a shortened timeout, a missed deadline means that the node is unavailable, not
             // slow.

@@ -13,6 +13,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.time.Duration;
@@ -73,20 +74,25 @@ final class NodeCaller implements AutoCloseable {
      * @param needs determines which unresponsive members cause the call to be cancelled
      */
     <T> T call(GroupFence fence, String uri, Needs needs, Function<ShardClient, T> call) {
-        return call(fence, uri, needs, false, call);
+        return call(fence, uri, needs, false, QueryControl.NONE, call);
     }
 
-    /** Makes one call. If it is {@code longRunning}, its duration never triggers an early probe. */
+    /**
+     * Makes one call that ends if its query is cancelled. If it is {@code longRunning}, its
+     * duration never triggers an early probe.
+     */
     <T> T call(
             GroupFence fence,
             String uri,
             Needs needs,
             boolean longRunning,
+            QueryControl query,
             Function<ShardClient, T> call) {
         ShardClient node = shards.at(uri);
         return inFlight.run(
                 new Call(fence, uri, node.transport(), needs, longRunning),
                 this::shouldCancel,
+                query,
                 () -> call.apply(node));
     }
 

@@ -3,6 +3,7 @@ package io.lynse.coordinator.shardclient;
 import io.grpc.Context;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.QueryControl;
 
 import java.time.Duration;
 import java.util.Set;
@@ -57,12 +58,14 @@ public final class InFlightCalls {
      *
      * @param shouldCancel checked once after the call is registered, so that a {@link #cancelIf}
      *     just before registration is not missed
+     * @param query also cancels the work
      */
-    public <T> T run(Call call, Predicate<Call> shouldCancel, Supplier<T> work) {
+    public <T> T run(
+            Call call, Predicate<Call> shouldCancel, QueryControl query, Supplier<T> work) {
         var entry = new InFlight(call);
         Context previous = entry.context.attach();
         inFlight.add(entry);
-        try {
+        try (var _ = query.onCancel(() -> entry.context.cancel(null))) {
             if (shouldCancel.test(call)) {
                 throw new LynseException(
                         new LynseError.Unavailable(

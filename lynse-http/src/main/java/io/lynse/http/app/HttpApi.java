@@ -9,6 +9,7 @@ import io.lynse.config.settings.SyslogSettings;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
 import io.lynse.http.auth.KeysFile;
+import io.lynse.http.auth.QuotaFilter;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
 import io.lynse.http.history.ActivityHistory;
@@ -28,6 +29,9 @@ import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.row.RowRoutes;
+import io.lynse.http.running.QueryFilter;
+import io.lynse.http.running.QueryRegistry;
+import io.lynse.http.running.RunningQueryBeans;
 import io.lynse.http.search.SearchRoutes;
 import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.http.shipper.ShipperRoutes;
@@ -75,7 +79,7 @@ import java.util.function.Supplier;
  * ServiceInfo}.
  *
  * <p>A request passes the filters in this order: route lookup, request id and timer, shipper
- * protocol, console files, API key, body limits.
+ * protocol, console files, API key, body limits, quotas, query registry.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({
@@ -96,6 +100,7 @@ import java.util.function.Supplier;
     LogRoutes.class,
     LokiRoutes.class,
     SnapshotRoutes.class,
+    RunningQueryBeans.class,
     TlsBeans.class,
     ServiceController.class
 })
@@ -192,7 +197,6 @@ public class HttpApi {
         return new RouteContext(
                 new Limits(settings.maxTopK(), settings.maxBatchVectors()),
                 settings.requestTimeout(),
-                settings.slowQuery(),
                 settings.auditLog());
     }
 
@@ -325,6 +329,17 @@ public class HttpApi {
         MemoryAccount account = MemoryPool.ofThisProcess().open(MemoryUse.SYSLOG, bytes);
         account.set(bytes);
         return account;
+    }
+
+    @Bean
+    FilterRegistrationBean<QuotaFilter> quotaFilter() {
+        return registered(new QuotaFilter(), 6);
+    }
+
+    @Bean
+    FilterRegistrationBean<QueryFilter> queryFilter(
+            RouteRegistry routes, QueryRegistry registry, HttpApiSettings settings) {
+        return registered(new QueryFilter(routes, registry, settings.slowQuery()), 7);
     }
 
     @Bean

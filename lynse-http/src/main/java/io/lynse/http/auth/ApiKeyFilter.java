@@ -7,6 +7,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.FilterScope;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.http.routetable.SeparatePort;
@@ -106,7 +107,7 @@ public final class ApiKeyFilter implements Filter {
         }
         int status = 500;
         try {
-            serveAs(caller, in, out, chain);
+            FilterScope.continueWith(Caller.CURRENT, caller, in, out, chain);
             status = HttpErrors.status(in, out);
         } finally {
             // A request that matches no route is not an admin action.
@@ -114,7 +115,7 @@ public final class ApiKeyFilter implements Filter {
                     caller.usedAdmin() || (normalized.declared() && required == Access.ADMIN);
             if (status == 401 || status == 403) {
                 audit.denied(caller, action(in), status);
-            } else if (admin && !caller.isAudited()) {
+            } else if (admin && !caller.isAudited() && !route.has(Trait.UNAUDITED)) {
                 audit.completed(caller, action(in), status);
             }
         }
@@ -125,23 +126,6 @@ public final class ApiKeyFilter implements Filter {
         return route.access() == Access.PUBLIC
                 || (route.has(Trait.SCOPED)
                         && (normalized.has(Trait.SCOPED) || !normalized.declared()));
-    }
-
-    private static void serveAs(
-            Caller caller, ServletRequest request, ServletResponse response, FilterChain chain)
-            throws IOException, ServletException {
-        try {
-            ScopedValue.where(Caller.CURRENT, caller)
-                    .call(
-                            () -> {
-                                chain.doFilter(request, response);
-                                return true;
-                            });
-        } catch (IOException | ServletException | RuntimeException declared) {
-            throw declared;
-        } catch (Exception undeclared) {
-            throw new ServletException(undeclared);
-        }
     }
 
     private void deny(

@@ -46,6 +46,20 @@ public final class Caller {
         return ScopedValue.where(CURRENT, CURRENT.get());
     }
 
+    /** Returns the name of the caller's key, as in the audit log. */
+    public static String keyName() {
+        return CURRENT.get().grant.name();
+    }
+
+    public static KeyQuota quota() {
+        return CURRENT.get().grant.quota();
+    }
+
+    /** Returns the address of the connection's peer. */
+    public static String address() {
+        return CURRENT.get().address;
+    }
+
     /** Returns the header with which to forward the caller's request to the leader. */
     public static String forwardedAuthorization(String authorization) {
         return scope().isLimited() ? ForwardedKey.wrap(scope(), authorization) : authorization;
@@ -110,7 +124,10 @@ public final class Caller {
         try {
             caller.grant =
                     new KeyGrant(
-                            parts[2], granted, KeyScope.parse(parts.length > 3 ? parts[3] : ""));
+                            parts[2],
+                            granted,
+                            KeyScope.parse(parts.length > 3 ? parts[3] : ""),
+                            KeyQuota.NONE);
         } catch (IllegalArgumentException invalid) {
             throw new HttpRejection(400, "invalid_argument", "caller: the scope is invalid");
         }

@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** The name of a key and the access that the key grants. Does not contain the key. */
-record KeyGrant(String name, Set<Access> granted, KeyScope scope) {
+record KeyGrant(String name, Set<Access> granted, KeyScope scope, KeyQuota quota) {
 
     // A name in the keys file cannot contain parentheses, so these names are unambiguous.
     static final KeyGrant PROCESS_KEY = new KeyGrant("(api-key)", EnumSet.allOf(Access.class));
@@ -19,7 +19,7 @@ record KeyGrant(String name, Set<Access> granted, KeyScope scope) {
     }
 
     private KeyGrant(String name, Set<Access> granted) {
-        this(name, granted, KeyScope.UNLIMITED);
+        this(name, granted, KeyScope.UNLIMITED, KeyQuota.NONE);
     }
 
     /** Returns the grant of a key from the keys file. */
@@ -31,7 +31,11 @@ record KeyGrant(String name, Set<Access> granted, KeyScope scope) {
     }
 
     KeyGrant withScope(KeyScope limits) {
-        return new KeyGrant(name, granted, limits);
+        return new KeyGrant(name, granted, limits, quota);
+    }
+
+    KeyGrant withQuota(KeyQuota limits) {
+        return new KeyGrant(name, granted, scope, limits);
     }
 
     boolean allows(Access access) {

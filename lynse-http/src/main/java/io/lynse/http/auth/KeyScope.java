@@ -67,7 +67,9 @@ public record KeyScope(Map<Kind, NamePatterns> limits) {
             if (kind == null)
                 throw new IllegalArgumentException(
                         "expected NAME ROLES KEY, followed only by databases=, streams=, lookups="
-                                + " or queries= with a list that has no spaces");
+                                + " or queries= with a list that has no spaces, or by"
+                                + " requests_per_second=, concurrent_queries= or"
+                                + " ingest_bytes_per_second=");
             if (limits.containsKey(kind))
                 throw new IllegalArgumentException(
                         kind.prefix + " appears twice; separate patterns with commas");

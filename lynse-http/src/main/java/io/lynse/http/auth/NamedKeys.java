@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * The parsed content of a keys file. Each line is {@code NAME ROLES KEY} with an optional {@link
- * KeyScope}, a comment, or blank. Keys are looked up by their SHA-256, so the duration of a lookup
- * reveals nothing about a key.
+ * KeyScope} and {@link KeyQuota}, a comment, or blank. Keys are looked up by their SHA-256, so the
+ * duration of a lookup reveals nothing about a key.
  */
 final class NamedKeys {
 
@@ -67,8 +67,8 @@ final class NamedKeys {
                 throw new IllegalArgumentException(
                         where + "a name has 1 to 64 letters, digits and the characters . _ @ -");
             }
-            KeyScope scope = scope(i + 1, entry.group(4));
-            KeyGrant grant = KeyGrant.ofRoles(name, roles(where, entry.group(2))).withScope(scope);
+            KeyGrant unlimited = KeyGrant.ofRoles(name, roles(where, entry.group(2)));
+            KeyGrant grant = withLimits(unlimited, i + 1, entry.group(4));
             if (grants.put(hashOfEntry(where, entry.group(3)), grant) != null) {
                 throw new IllegalArgumentException(where + "an earlier entry has the same key");
             }
@@ -88,10 +88,14 @@ final class NamedKeys {
         return "line " + lineNumber + (printable ? " ('" + name + "'): " : ": ");
     }
 
-    /** The scope follows the key, where an older release rejects it instead of ignoring it. */
-    private static KeyScope scope(int lineNumber, String text) {
+    /** The limits follow the key, where an older release rejects them instead of ignoring them. */
+    private static KeyGrant withLimits(KeyGrant grant, int lineNumber, String text) {
+        List<String> words = List.of(text.split("(?U)\\s+", -1));
+        List<String> lists =
+                words.stream().filter(word -> KeyQuota.Kind.limitedBy(word) == null).toList();
         try {
-            return KeyScope.parse(text);
+            return grant.withScope(KeyScope.parse(String.join(" ", lists)))
+                    .withQuota(KeyQuota.parse(words));
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException(
                     "line " + lineNumber + ": " + invalid.getMessage(), invalid);
@@ -115,7 +119,7 @@ final class NamedKeys {
     }
 
     private static String hashOfEntry(String where, String key) {
-        if (KeyScope.Kind.limitedBy(key) != null) {
+        if (KeyScope.Kind.limitedBy(key) != null || KeyQuota.Kind.limitedBy(key) != null) {
             throw new IllegalArgumentException(where + "the key is missing before its limits");
         }
         String lowerCase = key.toLowerCase(Locale.ROOT);

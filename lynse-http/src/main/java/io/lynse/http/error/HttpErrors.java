@@ -108,11 +108,13 @@ public final class HttpErrors {
             LogErrors.write(request, response, failure);
             return;
         }
-        switch (failure) {
+        switch (CancelledQueries.explain(request, failure)) {
             case PlainTextRejection plainText ->
                     plain(request, response, plainText.status(), plainText.text());
-            case HttpRejection rejection when RouteMatch.of(request).has(Trait.TEXT_ERRORS) ->
-                    plain(request, response, rejection.status(), rejection.reason());
+            case HttpRejection rejection when RouteMatch.of(request).has(Trait.TEXT_ERRORS) -> {
+                setRetryAfter(response, rejection);
+                plain(request, response, rejection.status(), rejection.reason());
+            }
             case HttpRejection rejection -> json(request, response, rejection);
             case InvalidParameterException malformed ->
                     plain(
@@ -205,13 +207,16 @@ public final class HttpErrors {
             LogErrors.send(request, response, LogErrors.of(rejection));
             return;
         }
-        if (rejection.status() == 429 || rejection.status() == 503) {
-            response.setHeader("Retry-After", "1");
-        }
+        setRetryAfter(response, rejection);
         var error = new HttpError(rejection.status(), rejection.code());
         if (trySendOnSeparatePort(request, response, error, rejection.reason())) return;
         byte[] body = openBody(rejection.code(), rejection.reason()).raw("}").toBytes();
         send(response, rejection.status(), "application/json", body);
+    }
+
+    private static void setRetryAfter(HttpServletResponse response, HttpRejection rejection) {
+        if (rejection.status() == 429 || rejection.status() == 503)
+            response.setHeader("Retry-After", Long.toString(rejection.retryAfter().toSeconds()));
     }
 
     private static void plain(

@@ -1,5 +1,7 @@
 package io.lynse.http.error;
 
+import java.time.Duration;
+
 /**
  * A client error that exists only in HTTP and therefore has no {@link io.lynse.error.LynseError}.
  */
@@ -10,16 +12,23 @@ public final class HttpRejection extends RuntimeException {
     private final int status;
     private final String code;
     private final String reason;
+    private final Duration retryAfter;
 
     /**
      * Creates a rejection whose error body has the given {@code code}, and {@code reason} as its
      * message.
      */
     public HttpRejection(int status, String code, String reason) {
+        this(status, code, reason, Duration.ofSeconds(1));
+    }
+
+    /** Creates a rejection with status 429 or 503, and the time after which a retry can succeed. */
+    public HttpRejection(int status, String code, String reason, Duration retryAfter) {
         super(reason, null, false, false);
         this.status = status;
         this.code = code;
         this.reason = reason;
+        this.retryAfter = retryAfter;
     }
 
     public int status() {
@@ -32,5 +41,10 @@ public final class HttpRejection extends RuntimeException {
 
     public String reason() {
         return reason;
+    }
+
+    /** Returns the value of {@code Retry-After}, rounded up to whole seconds. */
+    Duration retryAfter() {
+        return Duration.ofSeconds(Math.max(1, retryAfter.plusNanos(999_999_999).toSeconds()));
     }
 }

@@ -98,7 +98,7 @@ public final class LogErrors {
     /** Maps any exception. An unexpected exception is a bug, and is logged here, once. */
     public static LogError describe(
             HttpServletRequest request, HttpServletResponse response, Throwable failure) {
-        LogError error = expected(failure);
+        LogError error = expected(CancelledQueries.explain(request, failure));
         if (error != null && error.status() != 500) return error;
         String requestId = response.getHeader(HttpErrors.REQUEST_ID);
         log.atError()
@@ -197,12 +197,14 @@ public final class LogErrors {
                         case 404 -> "NOT_FOUND";
                         case 421 -> "WRONG_NODE_ROLE";
                         case 429 -> "TOO_MANY_REQUESTS";
+                        case CancelledQueries.STATUS -> "QUERY_CANCELLED";
                         case 500 -> "INTERNAL_ERROR";
                         case 503 -> "BACKPRESSURE";
                         default -> "INVALID_REQUEST";
                     };
         }
-        return new LogError(rejection.status(), code, rejection.reason());
+        return new LogError(
+                rejection.status(), code, rejection.reason(), null, rejection.retryAfter());
     }
 
     private static LogError of(PlainTextRejection rejection) {

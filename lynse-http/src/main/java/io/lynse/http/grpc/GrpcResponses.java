@@ -3,6 +3,7 @@ package io.lynse.http.grpc;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.Status;
+import io.lynse.http.error.CancelledQueries;
 
 import jakarta.servlet.http.HttpServletResponse;
 
@@ -71,6 +72,7 @@ public final class GrpcResponses {
                             ? Status.Code.ALREADY_EXISTS
                             : Status.Code.ABORTED;
             case 413, 429 -> Status.Code.RESOURCE_EXHAUSTED;
+            case CancelledQueries.STATUS -> Status.Code.CANCELLED;
             case 421, 503 -> Status.Code.UNAVAILABLE;
             default -> status < 500 ? Status.Code.INVALID_ARGUMENT : Status.Code.INTERNAL;
         };

@@ -58,7 +58,7 @@ final class DeleteRoute {
                     "limit and offset cannot restrict delete, which deletes every match. Remove"
                             + " them, and narrow the query.");
         }
-        return gate.run(
+        return gate.runWrite(
                 deadline -> {
                     DeletionOutcome outcome =
                             dryRun

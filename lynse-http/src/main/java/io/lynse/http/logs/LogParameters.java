@@ -5,6 +5,8 @@ import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.running.QueryDetails;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.extract.ZoneNames;
 
@@ -110,9 +112,11 @@ public final class LogParameters {
                 zone());
     }
 
-    /** Returns the text of the query, or an empty string if there is none. */
+    /** Returns the text of the query, or an empty string. The query registry shows the text. */
     String queryText() {
-        return text("q", text("query", ""));
+        String text = text("q", text("query", ""));
+        RunningQuery.describe(QueryDetails.ofLogQuery(text));
+        return text;
     }
 
     String requiredQueryText() {

@@ -1,10 +1,15 @@
 package io.lynse.http.logs;
 
+import io.lynse.error.LynseError;
 import io.lynse.http.codec.IncompleteRequestException;
+import io.lynse.http.error.CancelledQueries;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.running.FairSlots;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
+import io.lynse.query.budget.QueryBudget;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,12 +20,14 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
-/** Limits the number and the duration of the queries of one process, and records their metrics. */
+/**
+ * Limits the number and the duration of the log queries of one process, and records their metrics.
+ * API keys share the slots as {@link FairSlots} describes.
+ */
 public final class QueryGate {
 
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(5);
@@ -41,14 +48,14 @@ public final class QueryGate {
         UNAVAILABLE,
         TIMEOUT,
         DISCONNECTED,
+        CANCELLED,
         ERROR
     }
 
     private final int concurrentMax;
     private final Duration timeout;
-    private final Semaphore permits;
-    private final Semaphore queueSlots;
-    private final Semaphore queuePermits;
+    private final FairSlots slots;
+    private final FairSlots queueSlots;
     private final Map<Ending, Counter> endings = new EnumMap<>(Ending.class);
     private final Timer duration;
     private final Counter scanned;
@@ -56,10 +63,8 @@ public final class QueryGate {
     QueryGate(int concurrentMax, Duration requestTimeout, MeterRegistry registry) {
         this.concurrentMax = concurrentMax;
         timeout = requestTimeout.compareTo(TIMEOUT_MAX) < 0 ? requestTimeout : TIMEOUT_MAX;
-        permits = new Semaphore(concurrentMax);
-        int queueShare = Math.ceilDiv(concurrentMax, 2);
-        queueSlots = new Semaphore(queueShare + QUEUED_MAX);
-        queuePermits = new Semaphore(queueShare, true);
+        slots = new FairSlots(concurrentMax);
+        queueSlots = new FairSlots(Math.ceilDiv(concurrentMax, 2));
         for (Ending ending : Ending.values()) {
             endings.put(
                     ending,
@@ -86,42 +91,53 @@ public final class QueryGate {
     }
 
     int active() {
-        return concurrentMax - permits.availablePermits();
+        return slots.held();
     }
 
-    /** Returns the deadline of a query that starts now. */
+    /** Returns the deadline of the current query, if it starts now. */
     public Deadline deadline() {
-        return Deadline.after(timeout);
+        return Deadline.after(timeout).controlledBy(RunningQuery.currentControl());
     }
 
     /** Runs a query, or throws TOO_MANY_REQUESTS without waiting. */
     public <T> T run(Function<Deadline, T> query) {
-        if (!permits.tryAcquire())
+        RunningQuery running = RunningQuery.current();
+        if (!slots.tryAcquire(running.key()))
             throw reject(
                     "this node is already running its maximum of " + concurrentMax + " queries");
-        return runAdmitted(query, deadline());
+        return runAdmitted(running, query, deadline());
+    }
+
+    /** Runs a query that changes data. It continues if its client disconnects. */
+    <T> T runWrite(Function<Deadline, T> query) {
+        RunningQuery running = RunningQuery.current();
+        running.ignoreDisconnect();
+        try {
+            return run(query);
+        } catch (QueryException failure) {
+            LynseError reason = running.control().reason();
+            if (reason == null) throw failure;
+            // The failure says what has already changed.
+            throw CancelledQueries.errorFor(
+                    new LynseError.DeadlineExceeded(reason.message() + " " + failure.getMessage()));
+        }
     }
 
     /**
      * Runs a query after a wait in a bounded queue. A dashboard sends the queries of all its panels
-     * at once, and does not retry. Such queries take at most half of the permits, so that a
-     * dashboard does not make {@link #run} fail.
+     * at once, and does not retry. Such queries take at most half of the slots, so that a dashboard
+     * does not make {@link #run} fail.
      */
     public <T> T runQueued(Function<Deadline, T> query) {
-        if (!queueSlots.tryAcquire())
-            throw reject("this node already has " + QUEUED_MAX + " waiting queries");
+        RunningQuery running = RunningQuery.current();
+        Deadline deadline = deadline();
+        Deadline admission = deadline.atMost(QUEUE_TIMEOUT);
+        acquire(queueSlots, running, admission);
         try {
-            Deadline deadline = deadline();
-            Deadline admission = deadline.atMost(QUEUE_TIMEOUT);
-            acquire(queuePermits, admission);
-            try {
-                acquire(permits, admission);
-                return runAdmitted(query, deadline);
-            } finally {
-                queuePermits.release();
-            }
+            acquire(slots, running, admission);
+            return runAdmitted(running, query, deadline);
         } finally {
-            queueSlots.release();
+            queueSlots.release(running.key());
         }
     }
 
@@ -130,13 +146,17 @@ public final class QueryGate {
         scanned.increment((double) events);
     }
 
-    private void acquire(Semaphore semaphore, Deadline deadline) {
-        try {
-            if (semaphore.tryAcquire(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) return;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        throw reject("the query timed out in this node's queue");
+    private void acquire(FairSlots from, RunningQuery running, Deadline deadline) {
+        running.setWaiting(true);
+        FairSlots.Admission admission = from.acquire(running.key(), QUEUED_MAX, deadline);
+        running.setWaiting(false);
+        if (admission == FairSlots.Admission.ADMITTED) return;
+        if (admission == FairSlots.Admission.QUEUE_FULL)
+            throw reject("this node already has " + QUEUED_MAX + " waiting queries of this key");
+        if (!running.control().isCancelled())
+            throw reject("the query timed out in this node's queue");
+        count(cancellation(running));
+        throw QueryBudget.cancelled();
     }
 
     private QueryException reject(String reason) {
@@ -144,10 +164,11 @@ public final class QueryGate {
         return new QueryException(
                 QueryException.Code.TOO_MANY_REQUESTS,
                 reason,
-                "Retry later, or raise query.max_concurrent (--max-concurrent-queries).");
+                "Retry later, or raise query.max_concurrent (--query-max-concurrent).");
     }
 
-    private <T> T runAdmitted(Function<Deadline, T> query, Deadline deadline) {
+    private <T> T runAdmitted(
+            RunningQuery running, Function<Deadline, T> query, Deadline deadline) {
         long start = System.nanoTime();
         try {
             T result = query.apply(deadline);
@@ -159,16 +180,22 @@ public final class QueryGate {
             count(partial ? Ending.PARTIAL : Ending.OK);
             return result;
         } catch (RuntimeException failure) {
-            count(ending(failure));
+            running.markFailed();
+            count(running.control().isCancelled() ? cancellation(running) : ending(failure));
             throw failure;
         } finally {
-            permits.release();
+            slots.release(running.key());
             duration.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
         }
     }
 
     private void count(Ending ending) {
         Objects.requireNonNull(endings.get(ending)).increment();
+    }
+
+    private static Ending cancellation(RunningQuery running) {
+        if (running.control().reason() instanceof LynseError.Overloaded) return Ending.REJECTED;
+        return running.wasAbandoned() ? Ending.DISCONNECTED : Ending.CANCELLED;
     }
 
     private static Ending ending(RuntimeException failure) {

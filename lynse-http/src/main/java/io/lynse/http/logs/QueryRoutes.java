@@ -7,6 +7,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.Access;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.query.api.DeletionOutcome;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
@@ -20,12 +21,10 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Serves {@code /query}, {@code /query/stream} and {@code /query/explain}. */
@@ -70,7 +69,7 @@ final class QueryRoutes {
         QueryOutcome outcome = run(request, parameters, query, offset, limit, buffer);
         requireFewCells(buffer.rows().size(), outcome.columns().size());
         Map<String, Object> meta = meta(outcome, start);
-        meta.put("query_id", newQueryId());
+        meta.put("query_id", RunningQuery.current().id());
         LogEnvelope.send(response, data(outcome, buffer.rows(), offset), meta);
     }
 
@@ -81,10 +80,6 @@ final class QueryRoutes {
                 "The response would have %d rows of %d columns. The limit is %d cells."
                         .formatted(rows, columns, CELLS_MAX),
                 "Lower the limit, select fewer columns, or use /api/v1/query/stream.");
-    }
-
-    private static String newQueryId() {
-        return "qry_" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
     private static void sendCounts(
@@ -116,7 +111,7 @@ final class QueryRoutes {
                         List.of());
         Map<String, Object> meta = meta(outcome, startNanos);
         meta.put(column, deletion.events());
-        meta.put("query_id", newQueryId());
+        meta.put("query_id", RunningQuery.current().id());
         LogEnvelope.send(response, data(outcome, rows, offset), meta);
     }
 
@@ -142,7 +137,7 @@ final class QueryRoutes {
                     "The command outputlookup is not accepted from a browser. Run the query with"
                             + " lynse query.");
         }
-        return gate.run(deadline -> queries.runAndWrite(query, offset, limit, sink, deadline));
+        return gate.runWrite(deadline -> queries.runAndWrite(query, offset, limit, sink, deadline));
     }
 
     private static Map<String, Object> data(

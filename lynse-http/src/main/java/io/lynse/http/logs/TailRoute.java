@@ -1,8 +1,12 @@
 package io.lynse.http.logs;
 
+import io.lynse.error.LynseError;
 import io.lynse.http.codec.IncompleteRequestException;
+import io.lynse.http.error.CancelledQueries;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
+import io.lynse.http.running.FairSlots;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.http.tomcat.ClientSocket;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.QueryException;
@@ -23,7 +27,6 @@ import java.time.ZoneId;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,7 +45,7 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
 
     private final LogQueries queries;
     private final QueryGate gate;
-    private final Semaphore permits = new Semaphore(SESSIONS_MAX);
+    private final FairSlots permits = new FairSlots(SESSIONS_MAX);
     private final Set<ClientSocket> clients = ConcurrentHashMap.newKeySet();
     private final Counter sent;
     private final Counter rejected;
@@ -52,7 +55,7 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
     TailRoute(LogQueries queries, QueryGate gate, MeterRegistry registry) {
         this.queries = queries;
         this.gate = gate;
-        Gauge.builder("lynse.tail.sessions", () -> SESSIONS_MAX - permits.availablePermits())
+        Gauge.builder("lynse.tail.sessions", permits::held)
                 .description("open live tail sessions")
                 .register(registry);
         sent = counter(registry, "lynse.tail.events", "rows sent to live tail sessions");
@@ -71,10 +74,10 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
         long fromNanos = parameters.fromNanos("-1h");
         ZoneId zone = parameters.zone();
         ClientSocket client = ClientSocket.of(request);
-        try (Permit _ = admit(client);
+        try (Permit permit = admit(client);
                 TailSession session =
                         queries.tail(text.isBlank() ? "" : text, count, fromNanos, zone)) {
-            stream(session, client, request, response);
+            stream(session, permit, request, response);
         } catch (IncompleteRequestException disconnected) {
             // This is how a session usually ends.
         }
@@ -83,12 +86,27 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
     /** The admission of one session. Any thread may use it, and must close it once. */
     public final class Permit implements AutoCloseable {
         private final ClientSocket client;
+        private final RunningQuery query;
 
-        private Permit(ClientSocket client) {
+        private Permit(ClientSocket client, RunningQuery query) {
             this.client = client;
+            this.query = query;
+            query.retain();
         }
 
-        public boolean isServerStopping() {
+        /** Must be called before the session reads from the connection. */
+        public void startFollowing() {
+            query.ignoreDisconnect();
+        }
+
+        /**
+         * Returns whether the server is stopping.
+         *
+         * @throws HttpRejection if the session was cancelled
+         */
+        public boolean mustStop() {
+            LynseError cancellation = query.control().reason();
+            if (cancellation != null) throw CancelledQueries.errorFor(cancellation);
             return stopping;
         }
 
@@ -103,16 +121,18 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
         @Override
         public void close() {
             clients.remove(client);
-            permits.release();
+            permits.release(query.key());
+            query.release();
         }
     }
 
     /** Admits a session, or throws if the node is at its limit or is stopping. */
     public Permit admit(ClientSocket client) {
         if (stopping) throw new HttpRejection(503, "SHUTTING_DOWN", "this node is shutting down");
-        if (permits.tryAcquire()) {
+        RunningQuery query = RunningQuery.current();
+        if (permits.tryAcquire(query.key())) {
             clients.add(client);
-            return new Permit(client);
+            return new Permit(client, query);
         }
         rejected.increment();
         throw new QueryException(
@@ -123,7 +143,7 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
 
     private void stream(
             TailSession session,
-            ClientSocket client,
+            Permit permit,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
@@ -135,7 +155,8 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
                         session, response.getOutputStream(), System::nanoTime, sent::increment);
         try {
             stream.catchUp(gate.deadline());
-            stream.follow(client::hasEnded, () -> stopping);
+            permit.startFollowing();
+            stream.follow(permit.client::hasEnded, permit::mustStop);
         } catch (IncompleteRequestException disconnected) {
             throw disconnected;
         } catch (RuntimeException failure) {

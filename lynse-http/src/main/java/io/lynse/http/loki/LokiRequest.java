@@ -7,6 +7,8 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.ingest.Tenant;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.running.QueryDetails;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.memory.RequestMemory;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -72,7 +74,10 @@ final class LokiRequest {
                             + " limited to the stream");
         String encoded = Objects.requireNonNullElse(http.getQueryString(), "");
         if (http.getMethod().equals("POST")) encoded += "&" + readForm(http);
-        return new LokiRequest(encoded, BodyFilter.memory(http), Instant.now());
+        var request = new LokiRequest(encoded, BodyFilter.memory(http), Instant.now());
+        String selector = request.text("query", request.text("match[]", ""));
+        if (!selector.isEmpty()) RunningQuery.describe(QueryDetails.ofText(selector));
+        return request;
     }
 
     private static String readForm(HttpServletRequest http) throws IOException {

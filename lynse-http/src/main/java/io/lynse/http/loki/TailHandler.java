@@ -57,6 +57,7 @@ final class TailHandler {
         try {
             var stored = new RowBuffer(request.memory(), "Lower the limit.");
             socket = new TailSocket(queries.tail(request, stored), permit, EntryEncoding.of(http));
+            permit.startFollowing();
             socket.start(stored.rows(), request.memory());
         } catch (RuntimeException failure) {
             permit.close();

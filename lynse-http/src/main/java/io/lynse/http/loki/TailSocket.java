@@ -110,7 +110,7 @@ public final class TailSocket extends Endpoint {
         Deadline end = Deadline.after(TailStream.DURATION_MAX);
         Deadline ping = Deadline.after(TailStream.HEARTBEAT_INTERVAL);
         for (boolean running = true; running && session.isOpen() && !end.passed(); ) {
-            if (permit.isServerStopping()) {
+            if (permit.mustStop()) {
                 close(session, CloseReason.CloseCodes.GOING_AWAY, "this node is shutting down");
                 return;
             }

@@ -6,6 +6,8 @@ import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.running.QueryDetails;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
@@ -89,6 +91,7 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
                         request.getInputStream(),
                         request.getContentLengthLong(),
                         BodyFilter.memory(request));
+        RunningQuery.describe(QueryDetails.ofBody(body));
         if (rules != null) body.check(rules);
         return store(request, body.resolvingWith(catalog::resolve));
     }

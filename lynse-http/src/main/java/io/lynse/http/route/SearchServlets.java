@@ -14,6 +14,8 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;
+import io.lynse.http.running.QueryDetails;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
@@ -91,8 +93,7 @@ final class SearchServlets {
                             textVectors,
                             BodyFilter.memory(request),
                             deadline);
-            SearchResult found =
-                    run(routeContext(), "/search", search, request, response, deadline);
+            SearchResult found = run(search, request, response, deadline);
             Hits hits = found.hits();
             JsonOut out =
                     start(response, search.name(), search.readContext(), 256 + 32 * hits.size())
@@ -126,8 +127,7 @@ final class SearchServlets {
                             binary(request),
                             routeContext().limits(),
                             backend.catalog());
-            SearchResult found =
-                    run(routeContext(), "/search_binary", search, request, response, deadline);
+            SearchResult found = run(search, request, response, deadline);
             if (found.holdsTextIds()) BinaryResponse.rejectStringIds();
             Hits hits = found.hits();
             BinaryResponse.hits(
@@ -192,16 +192,7 @@ final class SearchServlets {
             ReadContext readContext =
                     ReadOptions.ofSearch(query(request), consistency, from, allowPartial);
             BatchSearchResult found =
-                    run(
-                            routeContext(),
-                            "/batch_search",
-                            name,
-                            queries,
-                            options,
-                            window,
-                            request,
-                            readContext,
-                            deadline);
+                    run(name, queries, options, window, request, readContext, deadline);
             ReadOptions.setHeaders(readContext, response);
             results(response, name, found, options, readContext).finish(response);
         }
@@ -259,16 +250,7 @@ final class SearchServlets {
                             BodyFilter.memory(request));
             ReadContext readContext = ReadOptions.ofSearch(parameters, null, null, false);
             BatchSearchResult found =
-                    run(
-                            routeContext(),
-                            "/batch_search_binary",
-                            name,
-                            queries,
-                            options,
-                            window,
-                            request,
-                            readContext,
-                            deadline);
+                    run(name, queries, options, window, request, readContext, deadline);
             ReadOptions.setHeaders(readContext, response);
             if (found.holdsTextIds()) BinaryResponse.rejectStringIds();
             BinaryResponse.batch(
@@ -280,19 +262,15 @@ final class SearchServlets {
     }
 
     private SearchResult run(
-            RouteContext routeContext,
-            String route,
             SearchRequest search,
             HttpServletRequest request,
             HttpServletResponse response,
             Deadline deadline) {
         RequestMemory memory = BodyFilter.memory(request);
-        SearchResult found =
-                routeContext.timed(
-                        route,
-                        search.name(),
-                        search.window().end(),
-                        () -> ResponseLimit.check(() -> find(search, memory, deadline)));
+        RunningQuery.describe(
+                QueryDetails.ofSearch(
+                        search.name(), search.window().end(), search.query().options().where()));
+        SearchResult found = ResponseLimit.check(() -> find(search, memory, deadline));
         ReadOptions.setHeaders(search.readContext(), response);
         Hits hits = Rounding.apply(backend, search, search.window().apply(found.hits(), memory));
         return new SearchResult(hits, found.holdsTextIds());
@@ -319,8 +297,6 @@ final class SearchServlets {
     }
 
     private BatchSearchResult run(
-            RouteContext routeContext,
-            String route,
             CollectionName name,
             Vectors queries,
             Query.Options options,
@@ -334,22 +310,18 @@ final class SearchServlets {
             return new BatchSearchResult(new ArrayList<>(), false);
         }
         RequestMemory memory = BodyFilter.memory(request);
+        RunningQuery.describe(QueryDetails.ofSearch(name, options.k(), options.where()));
         BatchSearchResult found =
-                routeContext.timed(
-                        route,
-                        name,
-                        options.k(),
+                ResponseLimit.check(
                         () ->
-                                ResponseLimit.check(
-                                        () ->
-                                                backend.search()
-                                                        .batchSearch(
-                                                                name,
-                                                                queries,
-                                                                options,
-                                                                memory,
-                                                                readContext,
-                                                                deadline)));
+                                backend.search()
+                                        .batchSearch(
+                                                name,
+                                                queries,
+                                                options,
+                                                memory,
+                                                readContext,
+                                                deadline));
         if (window.offset() == 0) return found;
         return new BatchSearchResult(
                 found.results().stream().map(hits -> window.apply(hits, memory)).toList(),

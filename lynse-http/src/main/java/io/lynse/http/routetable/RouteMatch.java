@@ -24,4 +24,9 @@ public record RouteMatch(String path, boolean declared, Access access, Set<Trait
     public boolean has(Trait trait) {
         return traits.contains(trait);
     }
+
+    /** Returns whether the route reads stored data, and not only the state of the cluster. */
+    public boolean isQuery() {
+        return (access == Access.READ && has(Trait.SCOPED)) || has(Trait.COUNTS_AS_LOG_QUERY);
+    }
 }

@@ -48,6 +48,9 @@ public enum Trait {
     /** The key may also be sent as {@code Authorization: Splunk KEY}. */
     SPLUNK_TOKEN,
 
+    /** A successful request is not audited, because it changes nothing and the console polls it. */
+    UNAUDITED,
+
     /** The response lasts as long as its client stays, so its duration is not a latency. */
     ENDLESS,
     /** Nodes poll the route. The meters omit its 200s, which would dilute the clients' figures. */

@@ -82,8 +82,6 @@ final class SearchController {
                                 .where(RequestValues.condition(body.textOrNull("where"))));
         Hits hits =
                 run(
-                        "/search_range",
-                        name,
                         window,
                         memory,
                         () ->
@@ -111,8 +109,6 @@ final class SearchController {
                 SearchJson.textQuery(body, "text", SearchJson.options(body, window.end()));
         Hits hits =
                 run(
-                        "/bm25_search",
-                        name,
                         window,
                         memory,
                         () ->
@@ -139,8 +135,6 @@ final class SearchController {
         Query.Options options = SearchJson.options(body, window.end());
         Hits hits =
                 run(
-                        "/sparse_search",
-                        name,
                         window,
                         memory,
                         () ->
@@ -224,7 +218,7 @@ final class SearchController {
         var ranking = new HybridRanking(fusion, options.k(), candidatesMax());
         Supplier<Hits> search =
                 () -> toHits(ranking.first(window.end(), searches), options.withFields(), memory);
-        Hits hits = run("/hybrid_search", name, window, memory, search);
+        Hits hits = run(window, memory, search);
         Map<String, Object> items =
                 SearchJson.items(hits, window, options.withFields(), fusion.label());
         items.put("fusion", method);
@@ -291,14 +285,7 @@ final class SearchController {
         return new Hits(ids, scores, fields.build());
     }
 
-    private Hits run(
-            String route,
-            CollectionName name,
-            HitWindow window,
-            RequestMemory memory,
-            Supplier<Hits> search) {
-        return window.apply(
-                context.timed(route, name, window.end(), () -> ResponseLimit.check(search)),
-                memory);
+    private static Hits run(HitWindow window, RequestMemory memory, Supplier<Hits> search) {
+        return window.apply(ResponseLimit.check(search), memory);
     }
 }

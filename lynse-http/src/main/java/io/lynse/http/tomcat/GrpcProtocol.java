@@ -1,5 +1,7 @@
 package io.lynse.http.tomcat;
 
+import jakarta.servlet.ServletConnection;
+
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Request;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
@@ -59,6 +61,8 @@ final class GrpcProtocol extends Http2Protocol {
     private static final class Connection extends Http2AsyncUpgradeHandler {
         private static final int CLOSING_STREAMS_MAX = CALLS_PER_CONNECTION_MAX;
 
+        private final Http2Connection view;
+
         Connection(
                 Http2Protocol protocol,
                 Adapter adapter,
@@ -66,6 +70,28 @@ final class GrpcProtocol extends Http2Protocol {
                 SocketWrapperBase<?> socket) {
             super(protocol, adapter, upgraded, socket);
             activeRemoteStreamCount.addAndGet(-CLOSING_STREAMS_MAX);
+            view = new Http2Connection(socket, super::getServletConnection);
+        }
+
+        @Override
+        public ServletConnection getServletConnection() {
+            return view;
+        }
+
+        @Override
+        public void reset(int stream, long errorCode) {
+            view.recordReset(stream);
+            try {
+                super.reset(stream, errorCode);
+            } catch (Exception protocolError) {
+                Connection.<RuntimeException>rethrow(protocolError);
+            }
+        }
+
+        /** Tomcat's checked exception is not public, so an override cannot declare it. */
+        @SuppressWarnings("unchecked")
+        private static <E extends Exception> void rethrow(Exception failure) throws E {
+            throw (E) failure;
         }
 
         /** The idle timeout starts when the actual count reaches zero. */

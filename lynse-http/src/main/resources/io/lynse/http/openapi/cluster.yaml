@@ -63,6 +63,21 @@ Status:
           samples:
             - {time: integer, rows_per_second: number, events_per_second: number, searches_per_second: number, log_queries_per_second: number, errors_per_second: number,
                write_p50_ms: number|null, write_p99_ms: number|null, query_p50_ms: number|null, query_p99_ms: number|null}
+    GET /api/v1/cluster/queries:
+      summary: List the running queries of all nodes, oldest first
+      query: &localQueries
+        local~: {type: boolean, description: Restricts the request to the node that receives it.}
+      json:
+        data:
+          queries:
+            - {id: string, node: string, state: {type: string, enum: [running, waiting, cancelled]}, age_ms: integer, memory_bytes: integer, key: string,
+               address: string, route: string, database~: string, collection~: string, k~: integer, query~: string}
+          unreachable_nodes: [string]
+    DELETE /api/v1/cluster/queries/{id}:
+      summary: Cancel a running query
+      path: {id: {type: string, pattern: "^qry_[0-9a-f]{16}$", example: qry_0123456789abcdef}}
+      query: *localQueries
+      json: {data: {id: string, node: string}}
     GET /api/v1/collections:
       summary: List all collections with their sizes and index states
       json:

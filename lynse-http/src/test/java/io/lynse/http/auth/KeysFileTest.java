@@ -58,6 +58,12 @@ class KeysFileTest {
                     (none) read KEY          | line 1: a name has
                     a read KEY;b write KEY   | line 2 ('b'): an earlier entry has the same key
                     a read KEY;a write KEY2  | line 2 ('a'): an earlier entry has the same name
+                    a read KEY concurrent_queries=0 | line 1: concurrent_queries= needs
+                    a read KEY requests_per_second= | line 1: requests_per_second= needs
+                    a read KEY requests_per_second=KEY | line 1: requests_per_second= needs
+                    a read KEY ingest_bytes_per_second=KEY | line 1: ingest_bytes_per_second= needs
+                    a read KEY request_per_second=5 | line 1: expected NAME ROLES KEY, followed
+                    a read concurrent_queries=4 | line 1 ('a'): the key is missing
                     ;# no entry              | has no keys
                     """)
     void anErrorNamesTheEntryButNotTheKey(String text, String message) {

@@ -18,6 +18,7 @@ import io.lynse.query.source.StreamSummary;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A log backend with one shard, which runs the real query engine on events in memory. */
 final class InMemoryStreams implements LogBackend, QueryShard, EventSource, AutoCloseable {
@@ -31,6 +32,9 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
 
     /** Runs before each request to the shard, and may block or throw. */
     volatile Runnable beforeRequest = () -> {};
+
+    /** Like {@link #beforeRequest}, with the deadline of the request. */
+    volatile Consumer<Deadline> onRequest = _ -> {};
 
     @Override
     public List<QueryShard> shards() {
@@ -66,6 +70,7 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
     @Override
     public byte[] execute(byte[] request, Deadline deadline) {
         beforeRequest.run();
+        onRequest.accept(deadline);
         return executor.execute(request, this, deadline);
     }
 

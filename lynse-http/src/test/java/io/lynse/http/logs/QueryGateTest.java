@@ -2,6 +2,7 @@ package io.lynse.http.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.http.running.TestQueries;
 import io.lynse.query.api.QueryException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
@@ -20,13 +21,17 @@ class QueryGateTest {
         var burst = new ExecutorCompletionService<String>(Thread::startVirtualThread);
         int admitted = 2 + QueryGate.QUEUED_MAX;
         for (int i = 0; i <= admitted; i++) {
-            var _ = burst.submit(() -> gate.runQueued(_ -> result.join()));
+            var _ =
+                    burst.submit(
+                            () ->
+                                    TestQueries.runAs(
+                                            "key", () -> gate.runQueued(_ -> result.join())));
         }
 
         Future<String> excess = burst.take();
         assertThat(((QueryException) excess.exceptionNow()).code())
                 .isEqualTo(QueryException.Code.TOO_MANY_REQUESTS);
-        int active = gate.run(_ -> gate.active());
+        int active = TestQueries.runAs("key", () -> gate.run(_ -> gate.active()));
         assertThat(active).isLessThanOrEqualTo(3);
 
         result.complete("done");

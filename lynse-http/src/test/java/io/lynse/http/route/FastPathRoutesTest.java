@@ -20,8 +20,7 @@ class FastPathRoutesTest {
 
     @Test
     void everyFastPathCountsAndIsServedByAnyCoordinator() {
-        var context =
-                new RouteContext(new Limits(0, 0), Duration.ofMinutes(1), Duration.ZERO, false);
+        var context = new RouteContext(new Limits(0, 0), Duration.ofMinutes(1), false);
         var activity = new RequestActivity(new SimpleMeterRegistry());
 
         var backend = new InMemoryDatabases(false).backend();

@@ -2,7 +2,9 @@ package io.lynse.qdrant.server;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 
+import io.lynse.http.running.QueryDetails;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
 import io.lynse.qdrant.model.QdrantErrors;
@@ -37,6 +39,26 @@ final class CallOptions {
         return consistency.hasType() || Long.compareUnsigned(consistency.getFactor(), 1) > 0
                 ? new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY)
                 : ReadContext.defaults();
+    }
+
+    /** Describes a request by its collection, its limit and its outermost filter. */
+    static QueryDetails details(Message request) {
+        return new QueryDetails(
+                null,
+                valueOf(request, "collection_name") instanceof String name ? name : null,
+                valueOf(request, "limit") instanceof Number limit ? limit.intValue() : null,
+                () -> valueOf(request, "filter") instanceof Message filter ? print(filter) : null);
+    }
+
+    private static String print(Message filter) {
+        int bytes = filter.getSerializedSize();
+        return bytes > QueryDetails.TEXT_CHARS_MAX
+                ? "(a filter of " + bytes + " bytes)"
+                : TextFormat.printer()
+                        .escapingNonAscii(false)
+                        .emittingSingleLine(true)
+                        .printToString(filter)
+                        .strip();
     }
 
     private static @Nullable Object valueOf(Message request, String name) {

@@ -12,6 +12,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.RoutePath;
 import io.lynse.http.routetable.Trait;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.model.Deadline;
 import io.lynse.model.text.Embedder.Purpose;
 import io.lynse.qdrant.api.Operation;
@@ -101,6 +102,7 @@ final class Dispatcher {
             HttpServletRequest in,
             HttpServletResponse out) {
         if (operation.access() != Access.PUBLIC) deployment.requireServing();
+        RunningQuery.describe(CallOptions.details(request));
         var call =
                 new Call(
                         database,

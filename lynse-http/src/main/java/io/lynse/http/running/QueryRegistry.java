@@ -1,0 +1,87 @@
+package io.lynse.http.running;
+
+import io.lynse.error.LynseError;
+import io.lynse.http.auth.KeyQuota;
+import io.lynse.task.PeriodicTask;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The queries of every API that this process coordinates. The registry enforces the quota of
+ * concurrent queries, and cancels a query for an operator or when its client has disconnected.
+ * Thread-safe.
+ */
+public final class QueryRegistry implements AutoCloseable {
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    private static final LynseError CANCELLED =
+            new LynseError.DeadlineExceeded("An operator cancelled the query.");
+
+    private final Set<RunningQuery> running = ConcurrentHashMap.newKeySet();
+    private final Map<String, AtomicInteger> countsByKey = new ConcurrentHashMap<>();
+    private final PeriodicTask monitor =
+            new PeriodicTask("lynse-query-monitor", CHECK_INTERVAL, this::cancelAbandoned);
+
+    public void start() {
+        monitor.start();
+    }
+
+    /**
+     * Registers a query until it is {@linkplain RunningQuery#release released}.
+     *
+     * @throws io.lynse.http.error.HttpRejection with status 429 if the key is at its quota
+     */
+    RunningQuery register(
+            String key, KeyQuota quota, String address, String route, BooleanSupplier clientLeft) {
+        // Queries are counted without a quota too, because the keys file can add one at any time.
+        AtomicInteger count = countsByKey.computeIfAbsent(key, _ -> new AtomicInteger());
+        long limit = quota.limit(KeyQuota.Kind.CONCURRENT_QUERIES);
+        if (count.getAndUpdate(now -> now < limit ? now + 1 : now) >= limit)
+            throw quota.refusal(key, KeyQuota.Kind.CONCURRENT_QUERIES, Duration.ofSeconds(1));
+        var query =
+                new RunningQuery(
+                        key,
+                        address,
+                        route,
+                        clientLeft,
+                        ended -> {
+                            running.remove(ended);
+                            count.decrementAndGet();
+                        });
+        running.add(query);
+        return query;
+    }
+
+    List<RunningQuery> queries() {
+        return List.copyOf(running);
+    }
+
+    /** Cancels a query, and returns whether this process has it. Does not wait for its end. */
+    boolean cancel(String id) {
+        for (RunningQuery query : running) {
+            if (!query.id().equals(id)) continue;
+            query.control().cancel(CANCELLED);
+            return true;
+        }
+        return false;
+    }
+
+    /** Short queries are skipped, because each check is a system call. */
+    private void cancelAbandoned() {
+        for (RunningQuery query : running) {
+            if (query.age().compareTo(CHECK_INTERVAL) >= 0) query.cancelIfClientLeft();
+        }
+    }
+
+    @Override
+    public void close() {
+        monitor.close();
+    }
+}

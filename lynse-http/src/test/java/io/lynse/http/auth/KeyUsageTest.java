@@ -1,0 +1,54 @@
+package io.lynse.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.lynse.http.error.HttpRejection;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+class KeyUsageTest {
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final KeyUsage usage = new KeyUsage("shop", nanos::get);
+
+    private boolean admits(KeyQuota quota, boolean ingests, long bytes) {
+        return catchThrowableOfType(HttpRejection.class, () -> usage.admit(quota, ingests, bytes))
+                == null;
+    }
+
+    private void pass(long millis) {
+        nanos.addAndGet(Duration.ofMillis(millis).toNanos());
+    }
+
+    @Test
+    void admitsTheRateAndABurstOfOneSecondHoweverOftenAClientRetries() {
+        KeyQuota quota = KeyQuota.parse(List.of("requests_per_second=10"));
+        pass(3_600_000);
+
+        int admitted = 0;
+        for (int millis = 0; millis < 5_050; millis++, pass(1)) {
+            if (admits(quota, false, 0)) admitted++;
+        }
+
+        assertThat(admitted).isEqualTo(10 + 50);
+    }
+
+    @Test
+    void aBodyAboveTheRatePassesAndDelaysOnlyLaterIngest() {
+        KeyQuota quota = KeyQuota.parse(List.of("ingest_bytes_per_second=1kb"));
+
+        assertThat(admits(quota, true, 3 * 1024)).isTrue();
+        usage.addIngestBytes(2 * 1024);
+
+        pass(3_900);
+        assertThat(admits(quota, true, 1)).isFalse();
+        assertThat(admits(quota, false, 1 << 20)).isTrue();
+        pass(200);
+        assertThat(admits(quota, true, 1)).isTrue();
+    }
+}
