@@ -81,6 +81,8 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             case LOADED_GRAPHS, CODE_INDEXES, FIELD_INDEXES, RESULT_CACHE ->
                     Allowance.upTo(heap / 8);
             case SYSLOG -> Allowance.upTo(48 * MIB);
+            // All members must keep the same ids, so the pool counts them but cannot refuse them.
+            case EVENT_IDS -> Allowance.upTo(heap / 4);
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
             case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
             case REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);

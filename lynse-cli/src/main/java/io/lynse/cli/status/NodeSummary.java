@@ -9,6 +9,7 @@ import tools.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 
 /** Formats {@code /api/v1/cluster/status} as a table of nodes and a list of replica moves. */
@@ -66,6 +67,7 @@ public final class NodeSummary {
     static List<String> compactTable(List<JsonNode> nodes, boolean withLoad) {
         var header = new ArrayList<>(List.of("NODE", "STATE", "VERSION", "PRIMARIES", "REPLICAS"));
         if (withLoad) header.addAll(List.of("CPU", "HEAP", "DISK FREE"));
+        if (nodes.stream().anyMatch(node -> node.has("memory"))) header.add("MEMORY");
         var rows = new ArrayList<List<String>>(List.of(header));
         for (JsonNode node : nodes) {
             rows.add(header.stream().map(column -> cell(node, column)).toList());
@@ -91,8 +93,14 @@ public final class NodeSummary {
             case "CPU" -> percent(load.path("cpu_load"));
             case "HEAP" -> size(load.path("heap_used_bytes"));
             case "DISK FREE" -> size(load.path("disk_free_bytes"));
+            case "MEMORY" -> memory(load.path("memory"));
             default -> text(node, column.toLowerCase(Locale.ROOT));
         };
+    }
+
+    private static String memory(JsonNode memory) {
+        OptionalDouble fraction = MemoryTable.usedFraction(memory);
+        return fraction.isPresent() ? Math.round(100 * fraction.getAsDouble()) + "%" : MISSING;
     }
 
     private static String roles(JsonNode node) {
@@ -104,7 +112,7 @@ public final class NodeSummary {
         return roles.isEmpty() ? MISSING : roles;
     }
 
-    private static List<String> align(List<List<String>> rows) {
+    static List<String> align(List<List<String>> rows) {
         int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {

@@ -7,7 +7,10 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Formats a snapshot for {@code --verbose}: every group, member, collection and node. */
+/**
+ * Formats a snapshot for {@code --verbose}: every group, member, collection and node, and the
+ * memory plans.
+ */
 final class StatusDetail {
 
     private StatusDetail() {}
@@ -23,6 +26,16 @@ final class StatusDetail {
         }
         // In other layouts, the groups already list every node.
         if (snapshot.hasEqualNodes()) addSection(lines, NodeSummary.lines(status));
+        for (JsonNode node : status.path("nodes")) {
+            addSection(
+                    lines, MemoryTable.lines(node.path("id").asString("?"), node.path("memory")));
+        }
+        JsonNode coordinator = snapshot.coordinator();
+        addSection(
+                lines,
+                MemoryTable.lines(
+                        "coordinator " + coordinator.path("coordinator_uri").asString("?"),
+                        coordinator.path("memory")));
         addSection(lines, ObjectStoreSummary.lines(status));
         return lines.stream().map(TerminalText::escape).toList();
     }

@@ -127,10 +127,12 @@ record StatusSnapshot(
 
     private static JsonNode coordinator(JsonNode entry, String uriKey) {
         String version = entry.path("version").asString("");
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("uri", entry.path(uriKey).asString(""))
-                .put("version", version.isEmpty() ? null : version);
+        ObjectNode json =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("uri", entry.path(uriKey).asString(""))
+                        .put("version", version.isEmpty() ? null : version);
+        return entry.has("memory") ? json.set("memory", entry.get("memory")) : json;
     }
 
     List<GroupCondition> groups() {

@@ -40,6 +40,37 @@ class StatusScreenTest {
     }
 
     @Test
+    void memoryIsShownForTheNodesThatReportTheirPlan() {
+        addCluster(-1);
+        health.put("status", "healthy");
+        ObjectNode memory = ((ObjectNode) status.path("nodes").get(0)).putObject("memory");
+        memory.putObject("off_heap").put("used_bytes", 0).put("max_bytes", 1 << 30);
+        memory.putObject("heap")
+                .put("used_bytes", 80 << 20)
+                .put("max_bytes", 320 << 20)
+                .putArray("shares")
+                .addObject()
+                .put("name", "shard_queries")
+                .put("used_bytes", 60 << 20)
+                .put("reserved_bytes", 16 << 20)
+                .put("max_bytes", 64 << 20)
+                .put("refused", 7);
+
+        List<String> lines = StatusScreen.lines(snapshot, true);
+
+        assertFits(lines);
+        assertThat(lines.get(2)).endsWith("MEMORY");
+        assertThat(lines.get(3)).startsWith("node-0").endsWith(" 25%");
+        assertThat(lines.get(4)).startsWith("node-1").endsWith(" -");
+        assertThat(StatusDetail.lines(snapshot).stream().map(line -> line.replaceAll(" +", " ")))
+                .containsSubsequence(
+                        "memory of node-0",
+                        "heap 80.0 MiB 16.0 MiB 320.0 MiB 7",
+                        " shard_queries 60.0 MiB 16.0 MiB 64.0 MiB 7")
+                .doesNotContain("memory of node-1");
+    }
+
+    @Test
     void largeHealthyClusterFitsWithEveryNodeAndItsVersion() {
         addCluster(-1);
         health.put("status", "healthy");

@@ -31,6 +31,7 @@ class OverviewRoutesIT {
             Api api = node.api();
             assertThat(data(api, "/api/v1/collections").required("collections")).isEmpty();
             assertDescribesCollection(api, 1);
+            assertHasMemoryPlan(data(api, "/api/v1/cluster/status").at("/nodes/0"));
             assertThat(events(api, "")).singleElement().asString().startsWith("started ");
             assertThat(events(api, "?after=1")).isEmpty();
             assertThat(data(api, "/api/v1/cluster/activity?since=99999999999").required("samples"))
@@ -56,6 +57,12 @@ class OverviewRoutesIT {
             api.postJson("/api/v1/ingest", "[{\"event\": \"one\"}]").orFail("ingest");
             api.get("/api/v1/query?q=one").orFail("query");
 
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(
+                            () ->
+                                    assertHasMemoryPlan(
+                                            data(api, "/api/v1/cluster/status").at("/nodes/1")));
+            assertHasMemoryPlan(api.get("/coordinator_status").params());
             nodes.stop(1);
 
             JsonNode collection = collection(api);
@@ -109,6 +116,12 @@ class OverviewRoutesIT {
         api.call("/build_index", body(Map.of("index_mode", "HNSW-L2")));
         assertThat(collection(api).required("index_mode").asString()).isEqualTo("HNSW-L2");
         assertThat(collection(api).required("index_state").asString()).isEqualTo("ready");
+    }
+
+    private static void assertHasMemoryPlan(JsonNode process) {
+        assertThat(process.at("/memory/heap/max_bytes").asLong(0)).isPositive();
+        assertThat(process.at("/memory/off_heap/shares").findValuesAsString("name"))
+                .contains("write_requests", "loaded_graphs");
     }
 
     private static void assertHasActivity(Api api) throws IOException {

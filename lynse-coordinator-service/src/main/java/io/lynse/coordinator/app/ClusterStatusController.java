@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.backend.status.MemorySummary;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
@@ -11,6 +12,7 @@ import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.memory.MemoryPool;
 import io.lynse.model.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,7 @@ final class ClusterStatusController {
                 "metadata",
                 MetadataStatusJson.of(
                         authority.quorumHealth(), owners.status(), authority.image(), settings));
+        MemorySummary.addTo(params, MemoryPool.ofThisProcess().usage());
         return success(params);
     }
 

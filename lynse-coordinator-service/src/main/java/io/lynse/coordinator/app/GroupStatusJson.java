@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.backend.status.MemorySummary;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeStatus;
@@ -30,11 +31,16 @@ final class GroupStatusJson {
                 boolean up = health.node(member.uri()).filter(NodeStatus::isHealthy).isPresent();
                 boolean inSync = group.activeMembers().contains(member);
                 degraded |= !up || !inSync;
-                nodes.add(
+                Map<String, Object> node =
                         node(
                                 member,
                                 !up ? "down" : inSync ? "up" : "joining",
-                                member.equals(group.primary())));
+                                member.equals(group.primary()));
+                health.node(member.uri())
+                        .filter(NodeStatus::isHealthy)
+                        .map(NodeStatus::report)
+                        .ifPresent(report -> MemorySummary.addTo(node, report.memory()));
+                nodes.add(node);
             }
         }
         var data = new LinkedHashMap<String, Object>();

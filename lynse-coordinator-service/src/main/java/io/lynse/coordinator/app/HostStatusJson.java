@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.backend.status.MemorySummary;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeStatus;
@@ -79,6 +80,7 @@ final class HostStatusJson {
         node.put("cpu_load", status.map(HostStatus::cpuLoad).orElse(0.0));
         node.put("heap_used_bytes", status.map(HostStatus::heapUsedBytes).orElse(0L));
         node.put("disk_free_bytes", status.map(HostStatus::diskFreeBytes).orElse(0L));
+        status.ifPresent(reported -> MemorySummary.addTo(node, reported.memory()));
         var voters = MetadataVoters.of(authority.quorumHealth());
         node.put("voter", voters.contains(host));
         if (host.draining()) {

@@ -12,6 +12,7 @@ import io.lynse.metadata.wire.HostWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.wire.MemoryWire;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
@@ -132,6 +133,7 @@ public final class HostClient {
                 report.hasDisk() ? HostWire.disk(report.getDisk()) : null,
                 report.getHeapUsedBytes(),
                 report.getCpuLoad(),
+                MemoryWire.usage(report.getMemoryList()),
                 report.getPollingClusterId(),
                 report.getPollingVotersList());
     }

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
+import io.lynse.memory.MemoryUsage;
 import io.lynse.metadata.HostImage;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
@@ -24,6 +25,7 @@ import java.util.Set;
  *     requested or the dial failed
  * @param callerAddress the caller's IP address as the host sees it
  * @param disk null if the host does not report it
+ * @param memory the use of its memory plan, or empty if the host does not report it
  * @param pollingClusterId the cluster that polled the host recently, or empty if none did
  * @param pollingVoters the URIs of that cluster's voters; empty unless it is another cluster than
  *     the host's, and has a quorum
@@ -47,6 +49,7 @@ public record HostStatus(
         @Nullable HostDisk disk,
         long heapUsedBytes,
         double cpuLoad,
+        List<MemoryUsage> memory,
         String pollingClusterId,
         List<String> pollingVoters) {
 
@@ -54,6 +57,7 @@ public record HostStatus(
         seeds = List.copyOf(seeds);
         roles = Set.copyOf(roles);
         members = List.copyOf(members);
+        memory = List.copyOf(memory);
         pollingVoters = List.copyOf(pollingVoters);
         applicants = List.copyOf(applicants);
     }

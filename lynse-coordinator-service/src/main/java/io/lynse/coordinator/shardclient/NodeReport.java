@@ -1,5 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
+import io.lynse.memory.MemoryUsage;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
@@ -7,6 +8,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.wire.MemoryWire;
 import io.lynse.wire.UploadWire;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.Unreached;
@@ -14,6 +16,7 @@ import io.lynse.wire.v1.Unreached;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -47,6 +50,7 @@ import java.util.stream.Collectors;
  * @param formatLevel its {@link FormatLevel}
  * @param hasStreams whether it has ever stored a log event
  * @param uploads the state of its uploads, or null if it has no object store
+ * @param memory the use of its memory plan, or empty if its version does not report it
  */
 public record NodeReport(
         NodeId nodeId,
@@ -76,10 +80,12 @@ public record NodeReport(
         boolean unverified,
         int formatLevel,
         boolean hasStreams,
-        @Nullable UploadReport uploads) {
+        @Nullable UploadReport uploads,
+        List<MemoryUsage> memory) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
+        memory = List.copyOf(memory);
     }
 
     static NodeReport of(ProbeReply reply) {
@@ -116,6 +122,7 @@ public record NodeReport(
                 reply.getUnverified(),
                 reply.getFormatLevel(),
                 reply.getHasStreams(),
-                reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null);
+                reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null,
+                MemoryWire.usage(reply.getMemoryList()));
     }
 }

@@ -590,7 +590,8 @@ class FailoverPolicyTest {
                         false,
                         FormatLevel.STREAMS,
                         false,
-                        null),
+                        null,
+                        List.of()),
                 new Epoch(7),
                 DETECTION);
     }

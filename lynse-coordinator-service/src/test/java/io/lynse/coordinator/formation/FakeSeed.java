@@ -154,6 +154,7 @@ final class FakeSeed {
                 null,
                 0,
                 0,
+                List.of(),
                 pollingClusterId,
                 pollingVoters);
     }

@@ -157,7 +157,8 @@ class NodeStatusTest {
                         false,
                         FormatLevel.STREAMS,
                         false,
-                        null),
+                        null,
+                        List.of()),
                 "");
     }
 }

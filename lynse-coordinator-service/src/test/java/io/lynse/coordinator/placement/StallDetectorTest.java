@@ -64,7 +64,8 @@ class StallDetectorTest {
                         false,
                         FormatLevel.STREAMS,
                         false,
-                        null);
+                        null,
+                        List.of());
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

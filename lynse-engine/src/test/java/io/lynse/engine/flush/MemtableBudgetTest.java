@@ -2,6 +2,11 @@ package io.lynse.engine.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -63,6 +68,35 @@ class MemtableBudgetTest {
         new FakeMemtable("large", flushed, 60);
         budget.awaitCapacity(90);
         assertThat(flushed).containsExactly("large", "small");
+    }
+
+    @Test
+    void flushesBelowItsLimitWhileTheMemoryPoolIsFull() {
+        int mib = 1 << 20;
+        var pool = new MemoryPool(new MemoryPlan(512L * mib, 4096L * mib));
+        var shared = new MemtableBudget(256 * mib, FlushObserver.NONE, pool);
+        var flushes = new AtomicInteger();
+        var holder =
+                new MemtableBudget.Holder() {
+                    @Override
+                    public void requestFlush() {
+                        flushes.incrementAndGet();
+                        shared.report(this, 0, 0);
+                    }
+                };
+        shared.report(holder, 100 * mib, 50 * mib);
+        shared.awaitCapacity(mib);
+        assertThat(flushes).hasValue(0);
+        assertThat(shared.isTooLarge(100 * mib)).isFalse();
+
+        MemoryAccount reads = pool.open(MemoryUse.READ_REQUESTS);
+        reads.add(190 * mib);
+        shared.awaitCapacity(mib);
+
+        assertThat(flushes).hasValue(1);
+        assertThat(shared.isTooLarge(100 * mib)).isTrue();
+        assertThat(shared.isTooLarge(mib)).isFalse();
+        assertThat(reads.usedBytes()).isPositive();
     }
 
     @Test

@@ -38,7 +38,7 @@ Status:
           retention~: object
           object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, groups: [object]}
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
-          nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null}]
+          nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null, memory~: object}]
           moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]
     GET /api/v1/cluster/events:
       summary: List the cluster events that this process observed
@@ -160,6 +160,7 @@ Cluster:
         leads: boolean
         leader: object|null
         version: string
+        memory: object
         other_coordinators: [{id: string, uri: string, version: string}]
         metadata: {<<: *problems, mode: string, owners: [any], quorum: integer, decides: boolean}
     POST /cluster/switchover: {summary: Make an in-sync replica the primary, body: {group: GroupName, to~: NodeUri}, params: ShardGroup}

@@ -1,5 +1,6 @@
 package io.lynse.shard.app;
 
+import io.lynse.backend.status.MemorySummary;
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamDistribution;
 import io.lynse.backend.status.UploadSummary;
@@ -8,6 +9,7 @@ import io.lynse.engine.EngineHealth;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.maintenance.retention.LogSettingsService;
+import io.lynse.memory.MemoryPool;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.shard.host.ProcessLoad;
@@ -84,6 +86,7 @@ final class StandaloneStatusController {
         node.put("cpu_load", load.cpu());
         node.put("heap_used_bytes", load.heapUsedBytes());
         node.put("disk_free_bytes", serving ? engine.health().disk().freeBytes() : 0L);
+        MemorySummary.addTo(node, MemoryPool.ofThisProcess().usage());
         return node;
     }
 }

@@ -14,10 +14,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryPool;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.HostWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.wire.MemoryWire;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
@@ -117,6 +119,7 @@ final class HostService extends HostGrpc.HostImplBase {
                 .setDiskFreeBytes(self.diskFreeBytes())
                 .setHeapUsedBytes(self.heapUsedBytes())
                 .setCpuLoad(self.cpuLoad())
+                .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                 .setPollingClusterId(poll.clusterId())
                 .addAllPollingVoters(poll.voters())
                 .setCachedImage(request.getWithCachedImage() ? cachedImage() : ByteString.EMPTY)

@@ -7,6 +7,7 @@ import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.limit.TimeSlice;
+import io.lynse.memory.MemoryPool;
 import io.lynse.memory.RequestMemory;
 import io.lynse.memory.RequestMemorySource;
 import io.lynse.metadata.LeaseEpoch;
@@ -42,6 +43,7 @@ import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.MemoryWire;
 import io.lynse.wire.UploadWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
@@ -559,6 +561,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         // Each level includes the lower ones, and level 1 requires streams.
                         .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.LATEST)
                         .setHasStreams(streams != null && streams.hasStreams())
+                        .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {

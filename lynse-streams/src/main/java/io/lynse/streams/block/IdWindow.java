@@ -1,5 +1,9 @@
 package io.lynse.streams.block;
 
+import org.jspecify.annotations.Nullable;
+import io.lynse.memory.MemoryUse;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryAccount;
 import io.lynse.model.SkippedEvents;
 import io.lynse.query.event.EventId;
 
@@ -35,6 +39,9 @@ public final class IdWindow {
 
     /** Open addressing. A slot has the index of a record plus 1, or 0 if it is free. */
     private int[] slots = {};
+
+    /** Null until the window has had an id. Most streams have none. */
+    private @Nullable MemoryAccount memory;
 
     /** Restores the result of {@link #records}. The buffer is shared, and is not modified. */
     IdWindow(ByteBuffer saved, int idsMax) {
@@ -126,6 +133,9 @@ public final class IdWindow {
     private void rebuildSlots() {
         slots = new int[2 * (records.capacity() / RECORD_BYTES) + 1];
         for (int index = first; index < end; index++) insert(index);
+        if (records.capacity() == 0) return;
+        if (memory == null) memory = MemoryPool.ofThisProcess().open(MemoryUse.EVENT_IDS);
+        memory.set(records.capacity() + (long) Integer.BYTES * slots.length);
     }
 
     private void insert(int index) {

@@ -298,6 +298,7 @@ final class ModelHost {
                 null,
                 0,
                 0,
+                List.of(),
                 poll.clusterId(),
                 poll.voters());
     }
