@@ -1,5 +1,6 @@
 package io.lynse.engine.cache;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.index.BudgetUsage;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.error.LynseError;
@@ -150,8 +151,8 @@ public final class SegmentIndexCache implements AutoCloseable {
      * Returns the index. If it is missing, this builds it on the calling thread, or waits for the
      * thread that is building it. The caller must keep the view retained.
      *
-     * @param deadline limits the wait. A build that has started always finishes, because requests
-     *     with a short timeout would otherwise never get an index.
+     * @param deadline limits the wait. A build that the {@link ComputePool} stops is repeated in
+     *     the background, because requests with a short timeout would otherwise never get an index.
      * @return null if the index does not fit or cannot be built
      * @throws LynseException DeadlineExceeded, or Unavailable if the thread is interrupted
      */
@@ -166,12 +167,18 @@ public final class SegmentIndexCache implements AutoCloseable {
             checkDeadline(deadline);
             IndexEntry claimed = claim(core, id, false);
             if (claimed != null) {
-                build(claimed, segment);
+                try {
+                    build(claimed, segment);
+                } catch (LynseException stopped) {
+                    buildRequired(segment, key);
+                    throw stopped;
+                }
                 return use(claimed, key);
             }
             IndexEntry existing = lookUp(id);
             if (existing == null) return null;
             await(existing, deadline);
+            if (existing.cancelled) continue;
             // A background build has less memory, so its refusal is not final.
             if (!existing.background || !isRefused(existing)) return use(existing, key);
         }
@@ -355,6 +362,7 @@ public final class SegmentIndexCache implements AutoCloseable {
                     entry.id.key.build(
                             segment,
                             more -> {
+                                checkpoint(entry);
                                 if (closed
                                         || entry.cancelled
                                         || (more > 0 && !tryReserve(entry, more))) {
@@ -365,6 +373,7 @@ public final class SegmentIndexCache implements AutoCloseable {
         } catch (CancellationException refused) {
             log.atDebug().addKeyValue("segment", segment.reader()).log("index does not fit");
         } catch (IOException | RuntimeException | InternalError failure) {
+            if (entry.cancelled && failure instanceof LynseException stopped) throw stopped;
             // A failed read of a mapped file is an InternalError. The scan will report corruption.
             log.atWarn()
                     .addKeyValue("segment", segment.reader())
@@ -372,6 +381,16 @@ public final class SegmentIndexCache implements AutoCloseable {
                     .log("failed to index segment; it will be scanned");
         } finally {
             finish(entry, index, retryable);
+        }
+    }
+
+    /** Pauses or stops a build that runs for a request. */
+    private static void checkpoint(IndexEntry entry) {
+        try {
+            ComputePool.checkpoint();
+        } catch (LynseException stopped) {
+            entry.cancelled = true;
+            throw stopped;
         }
     }
 
@@ -450,7 +469,12 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     private static void await(IndexEntry entry, Deadline deadline) {
         try {
-            while (!entry.finished.await(DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+            // The builder may be paused, and then needs this core.
+            while (entry.isBuilding()
+                    && !ComputePool.whileBlocked(
+                            () ->
+                                    entry.finished.await(
+                                            DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS))) {
                 checkDeadline(deadline);
             }
         } catch (InterruptedException interrupted) {

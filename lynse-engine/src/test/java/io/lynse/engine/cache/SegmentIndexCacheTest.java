@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.ScratchRows;
 import io.lynse.engine.fieldindex.FieldIndexKey;
 import io.lynse.engine.fieldindex.FieldPath;
@@ -13,11 +14,13 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.text.TextSearcher;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.model.field.Fields;
 import io.lynse.model.text.TextQuery;
 
@@ -26,6 +29,7 @@ import org.apache.lucene.util.RamUsageEstimator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -33,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,6 +91,52 @@ class SegmentIndexCacheTest {
         proceed.complete(true);
         assertThat(waiter.join()).isNotNull().isSameAs(cache.getOrBuild(segment, key, DEADLINE));
         assertThat(builds).hasValue(1);
+    }
+
+    @Test
+    void givesIndexesBackWhenOtherUsesNeedTheMemory() {
+        SegmentIndexKey<Accountable> older = sized(40_000);
+        SegmentIndexKey<Accountable> newer = sized(40_000);
+        assertThat(cache.getOrBuild(segment, older, DEADLINE)).isNotNull();
+        nanos.incrementAndGet();
+        assertThat(cache.getOrBuild(segment, newer, DEADLINE)).isNotNull();
+        MemoryAccount reads = pool.open(MemoryUse.READ_REQUESTS, Long.MAX_VALUE);
+
+        assertThat(reads.tryReserve(reads.capacity() - 50_000)).isTrue();
+
+        assertThat(cache.find(segment, older)).isNull();
+        assertThat(cache.find(segment, newer)).isNotNull();
+        assertThat(cache.getOrBuild(segment, sized(40_000), DEADLINE)).isNull();
+        assertThat(reads.usedBytes()).isPositive();
+    }
+
+    @Test
+    @Timeout(120)
+    void theBuildOfACancelledRequestMovesToTheBackground() {
+        var query = new QueryControl();
+        Deadline deadline = DEADLINE.controlledBy(query);
+        SegmentIndexKey<Accountable> key =
+                (_, memory) -> {
+                    query.cancel(new LynseError.DeadlineExceeded("cancelled"));
+                    while (Thread.currentThread().getName().startsWith("request-"))
+                        memory.reserve(0);
+                    return () -> 1;
+                };
+
+        try (var compute = new ComputePool("request-", 1, 1)) {
+            assertThatThrownBy(
+                            () ->
+                                    compute.invoke(
+                                            RequestMemory.unbounded(),
+                                            deadline,
+                                            () ->
+                                                    Optional.ofNullable(
+                                                            cache.getOrBuild(
+                                                                    segment, key, deadline))))
+                    .isInstanceOf(LynseException.class);
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> cache.find(segment, key) != null);
     }
 
     @Test

@@ -1,11 +1,12 @@
 package io.lynse.streams.block;
 
-import org.jspecify.annotations.Nullable;
-import io.lynse.memory.MemoryUse;
-import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.SkippedEvents;
 import io.lynse.query.event.EventId;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
