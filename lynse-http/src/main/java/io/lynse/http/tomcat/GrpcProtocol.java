@@ -70,12 +70,13 @@ final class GrpcProtocol extends Http2Protocol {
                 SocketWrapperBase<?> socket) {
             super(protocol, adapter, upgraded, socket);
             activeRemoteStreamCount.addAndGet(-CLOSING_STREAMS_MAX);
-            view = new Http2Connection(socket, super::getServletConnection);
+            view = new Http2Connection(socket, super.getServletConnection());
         }
 
         @Override
         public ServletConnection getServletConnection() {
-            return view;
+            // Tomcat's constructor calls this method before the field is set.
+            return view == null ? super.getServletConnection() : view;
         }
 
         @Override

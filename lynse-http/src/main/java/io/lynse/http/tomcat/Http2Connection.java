@@ -6,7 +6,6 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.function.Supplier;
 
 /** An HTTP/2 connection as its requests see it, with the streams that the client has reset. */
 final class Http2Connection implements ServletConnection {
@@ -15,10 +14,10 @@ final class Http2Connection implements ServletConnection {
     private static final int RESETS_MAX = 2048;
 
     private final SocketWrapperBase<?> socket;
-    private final Supplier<ServletConnection> description;
+    private final ServletConnection description;
     private final SequencedSet<Integer> latestResets = new LinkedHashSet<>();
 
-    Http2Connection(SocketWrapperBase<?> socket, Supplier<ServletConnection> description) {
+    Http2Connection(SocketWrapperBase<?> socket, ServletConnection description) {
         this.socket = socket;
         this.description = description;
     }
@@ -35,21 +34,21 @@ final class Http2Connection implements ServletConnection {
 
     @Override
     public String getConnectionId() {
-        return description.get().getConnectionId();
+        return description.getConnectionId();
     }
 
     @Override
     public String getProtocol() {
-        return description.get().getProtocol();
+        return description.getProtocol();
     }
 
     @Override
     public String getProtocolConnectionId() {
-        return description.get().getProtocolConnectionId();
+        return description.getProtocolConnectionId();
     }
 
     @Override
     public boolean isSecure() {
-        return description.get().isSecure();
+        return description.isSecure();
     }
 }
