@@ -12,6 +12,7 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
@@ -153,12 +154,22 @@ final class WriteRunner {
                     forEachPage(
                             update.where(),
                             pageRows(update.fields()),
-                            (ids, memory) -> change(update.of(ids), memory));
+                            (ids, memory) -> updateInParts(update, ids, memory));
             case PointWrite.Delete(Ids ids) -> delete(ids, null);
             case PointWrite.DeleteMatching matching ->
                     forEachPage(
                             matching.where(), PAGE_ROWS, (ids, _) -> delete(ids, matching.where()));
         }
+    }
+
+    private void updateInParts(PointWrite.UpdateMatching update, Ids ids, RequestMemory memory) {
+        long _ =
+                CostlyFilter.writeInParts(
+                        ids,
+                        part -> {
+                            change(update.of(part), memory);
+                            return part.size();
+                        });
     }
 
     private void change(RowChange change, RequestMemory memory) {
