@@ -72,6 +72,13 @@ class ExpensiveReadsIT {
     }
 
     @Test
+    void aChangeOfCasePausesAndStops() {
+        CollectionId id = withText("long", "Σ".repeat(1 << 19));
+
+        assertPausesAndStops(deadline -> count(id, "LOWER(text) = 'x'", deadline));
+    }
+
+    @Test
     void aScanOfABatchPausesAndStops() {
         CollectionId id = test.create("vectors", 64, ElementType.FLOAT32);
         test.bulkAdd(id, new float[20_000][64]);

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +81,7 @@ public final class ComputePool implements AutoCloseable {
     private final CoreScheduler scheduler;
     private final ExecutorService threads;
     private final LongSupplier nanoClock;
+    private final LongSupplier cpuClock;
     private final Semaphore callerPermits;
 
     /** The number of tasks that are queued, paused or running, on any thread. */
@@ -94,10 +97,16 @@ public final class ComputePool implements AutoCloseable {
      * @param queueMax the maximum number of tasks that wait for their start
      */
     public ComputePool(String threadPrefix, int cores, int queueMax) {
-        this(threadPrefix, cores, queueMax, System::nanoTime);
+        this(threadPrefix, cores, queueMax, System::nanoTime, threadCpuClock());
     }
 
-    ComputePool(String threadPrefix, int cores, int queueMax, LongSupplier nanoClock) {
+    ComputePool(
+            String threadPrefix,
+            int cores,
+            int queueMax,
+            LongSupplier nanoClock,
+            LongSupplier cpuClock) {
+        this.cpuClock = cpuClock;
         this.cores = cores;
         this.nanoClock = nanoClock;
         callerPermits = new Semaphore(cores);
@@ -114,6 +123,14 @@ public final class ComputePool implements AutoCloseable {
                                 .stackSize(STACK_BYTES)
                                 .name(threadPrefix, 0)
                                 .factory());
+    }
+
+    /** With elapsed time, a garbage collection would make a small query look expensive. */
+    private static LongSupplier threadCpuClock() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
+                ? threads::getCurrentThreadCpuTime
+                : System::nanoTime;
     }
 
     /** Returns the maximum number of tasks that run at once. */
@@ -157,7 +174,7 @@ public final class ComputePool implements AutoCloseable {
         if (!CURRENT.isBound() || CURRENT.get().task.isOnCaller) return wait.await();
         ComputePool pool = CURRENT.get().pool;
         Task task = CURRENT.get().task;
-        task.endSlice(pool.nanoClock.getAsLong());
+        pool.nextSlice(task);
         pool.start(pool.scheduler.block(task));
         try {
             return wait.await();
@@ -236,7 +253,9 @@ public final class ComputePool implements AutoCloseable {
         } catch (Exception failure) {
             throw unchecked(failure);
         } finally {
-            state.endSlice(nanoClock.getAsLong());
+            // A virtual thread has no CPU clock. The limit hides most of a garbage collection.
+            long elapsedNanos = nanoClock.getAsLong() - state.sliceStartNanos;
+            state.account.addCpuNanos(Math.min(elapsedNanos, SHORT_TIME_MAX.toNanos()));
             load.decrementAndGet();
             callerPermits.release();
         }
@@ -361,7 +380,7 @@ public final class ComputePool implements AutoCloseable {
         for (Task next = first; next != null; ) {
             Task task = next;
             task.thread = Thread.currentThread();
-            task.sliceStartNanos = nanoClock.getAsLong();
+            startSlice(task);
             try {
                 ScopedValue.where(CURRENT, new Running(this, task)).run(task.work);
             } catch (RuntimeException | Error unexpected) {
@@ -373,23 +392,34 @@ public final class ComputePool implements AutoCloseable {
     }
 
     private @Nullable Task finish(Task task) {
-        task.endSlice(nanoClock.getAsLong());
+        nextSlice(task);
         load.decrementAndGet();
         Task next = scheduler.finish(task);
         stopThreadsIfDone();
         return next;
     }
 
+    private void startSlice(Task task) {
+        task.sliceStartNanos = nanoClock.getAsLong();
+        task.sliceStartCpuNanos = cpuClock.getAsLong();
+    }
+
+    /** Adds the CPU time of the current slice to the task's query, and starts the next slice. */
+    private void nextSlice(Task task) {
+        long startCpuNanos = task.sliceStartCpuNanos;
+        startSlice(task);
+        task.account.addCpuNanos(task.sliceStartCpuNanos - startCpuNanos);
+    }
+
     private void endSliceIfDue(Task task, LongSupplier heldBytes) {
-        long now = nanoClock.getAsLong();
-        long sliceNanos = now - task.sliceStartNanos;
+        long sliceNanos = nanoClock.getAsLong() - task.sliceStartNanos;
         if (task.isOnCaller) {
             if (sliceNanos > SHORT_TIME_MAX.toNanos()) throw new NotShortException();
             return;
         }
         if (sliceNanos < TIME_SLICE.toNanos() && task.hasCore) return;
         if (task.work.isAbandoned()) throw timedOut();
-        task.endSlice(now);
+        nextSlice(task);
         if (!isContended() && task.hasCore) return;
         RequestMemory memory =
                 task.work instanceof Invocation<?> own ? own.memory : RequestMemory.unbounded();
@@ -411,7 +441,7 @@ public final class ComputePool implements AutoCloseable {
                 LockSupport.parkNanos(this, POLL_NANOS);
             }
         } finally {
-            task.sliceStartNanos = nanoClock.getAsLong();
+            startSlice(task);
         }
     }
 

@@ -24,19 +24,14 @@ final class Task {
 
     volatile @Nullable Thread thread;
 
-    /** Only the task's own thread uses this. */
+    // Only the task's own thread uses these.
     long sliceStartNanos;
+    long sliceStartCpuNanos;
 
     Task(PooledWork work, Runnable submitted, boolean isOnCaller) {
         this.work = work;
         this.submitted = submitted;
         this.isOnCaller = isOnCaller;
         account = work.query() == QueryControl.NONE ? new QueryControl() : work.query();
-    }
-
-    /** Adds the current time slice to the account, and starts the next one. */
-    void endSlice(long nowNanos) {
-        account.addCpuNanos(nowNanos - sliceStartNanos);
-        sliceStartNanos = nowNanos;
     }
 }

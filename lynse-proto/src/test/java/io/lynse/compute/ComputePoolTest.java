@@ -32,7 +32,8 @@ class ComputePoolTest {
     private static final RequestMemory MEMORY = RequestMemory.unbounded();
 
     private final AtomicLong nanos = new AtomicLong();
-    private final ComputePool pool = new ComputePool("lynse-compute-", 1, 4, nanos::get);
+    private final ComputePool pool =
+            new ComputePool("lynse-compute-", 1, 4, nanos::get, nanos::get);
 
     @AfterEach
     void close() {

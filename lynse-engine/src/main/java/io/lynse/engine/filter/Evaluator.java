@@ -122,7 +122,7 @@ record Evaluator(
                     Object value = evaluate(argument);
                     values.add(metered(value));
                 }
-                yield function.apply(values);
+                yield function.apply(values, deadlineChecker::spend);
             }
             case Case(
                             List<Expression> conditions,

@@ -49,7 +49,7 @@ public final class Filter {
 
     private static final int BYTES_PER_STEP = 4;
     private static final long UNKNOWN = -1;
-    private static final int RULES_PER_CHECKPOINT = 256;
+    private static final int TOKENS_PER_CHECKPOINT = 64;
 
     private static final @Nullable Object[] NO_VALUES = {};
 
@@ -84,7 +84,7 @@ public final class Filter {
         var lexer = new WhereLexer(CharStreams.fromString(condition.text()));
         lexer.removeErrorListeners();
         lexer.addErrorListener(errors);
-        var parser = new WhereParser(new CommonTokenStream(lexer));
+        var parser = new WhereParser(new PausingTokens(lexer));
         parser.removeErrorListeners();
         parser.addErrorListener(errors);
         parser.addParseListener(new DepthLimit());
@@ -272,18 +272,29 @@ public final class Filter {
                                 + shortened));
     }
 
-    /**
-     * Rejects deep nesting, which would overflow the stack during parsing or evaluation. Also lets
-     * a long parse pause.
-     */
+    /** Lets a long parse pause or stop, also while the parser looks ahead. */
+    private static final class PausingTokens extends CommonTokenStream {
+        private int consumed;
+
+        PausingTokens(WhereLexer lexer) {
+            super(lexer);
+        }
+
+        @Override
+        public void consume() {
+            if (++consumed % TOKENS_PER_CHECKPOINT == 0) ComputePool.checkpoint();
+            super.consume();
+        }
+    }
+
+    /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */
     private static final class DepthLimit implements ParseTreeListener {
 
         private int depth;
-        private int rules;
 
         @Override
         public void enterEveryRule(ParserRuleContext rule) {
-            if (++rules % RULES_PER_CHECKPOINT == 0) ComputePool.checkpoint();
+
             if (++depth > DEPTH_MAX) {
                 throw invalidFilter(
                         rule.getStart().getStartIndex(), "the condition is nested too deeply");

@@ -17,8 +17,8 @@ import java.time.Duration;
  * apply thread. Call it on the {@link ComputePool}, with the view retained.
  *
  * <p>A write is refused only if it exceeds both limits. The steps of a regular expression are an
- * upper bound, and the time depends on the machine's load, so either limit alone would refuse
- * ordinary writes.
+ * upper bound, and the time depends on the machine and its compiler, so either limit alone would
+ * refuse ordinary writes.
  */
 public final class FilterTrial {
 

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 
 /**
  * The functions available in filters. A function returns null for an argument of an unsupported
@@ -14,20 +14,20 @@ import java.util.Objects;
 enum Function {
     LOWER(1) {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
-            return values.getFirst() instanceof String text ? text.toLowerCase(Locale.ROOT) : null;
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
+            return values.getFirst() instanceof String text ? CaseMapping.lower(text, cost) : null;
         }
     },
     UPPER(1) {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
-            return values.getFirst() instanceof String text ? text.toUpperCase(Locale.ROOT) : null;
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
+            return values.getFirst() instanceof String text ? CaseMapping.upper(text, cost) : null;
         }
     },
     /** Returns the length in Unicode code points. */
     LENGTH(1) {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
             return values.getFirst() instanceof String text
                     ? (Object) (long) text.codePointCount(0, text.length())
                     : null;
@@ -35,7 +35,7 @@ enum Function {
     },
     ABS(1) {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
             if (!(values.getFirst() instanceof Number number)) return null;
             return Numbers.compare(number, 0L) < 0 ? Numbers.minus(0L, number) : number;
         }
@@ -43,13 +43,13 @@ enum Function {
     /** Returns the first non-null argument. */
     COALESCE(Integer.MAX_VALUE) {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
             return values.stream().filter(Objects::nonNull).findFirst().orElse(null);
         }
     },
     TO_TEXT {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
             Object value = values.getFirst();
             return value instanceof String || value instanceof Number || value instanceof Boolean
                     ? value.toString()
@@ -59,7 +59,7 @@ enum Function {
     /** Truncates the fractional part. */
     TO_INTEGER {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
             Number number = number(values.getFirst());
             return number == null
                     ? null
@@ -68,7 +68,7 @@ enum Function {
     },
     TO_REAL {
         @Override
-        @Nullable Object apply(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost) {
             Number number = number(values.getFirst());
             return number == null || !Double.isFinite(number.doubleValue())
                     ? null
@@ -94,7 +94,10 @@ enum Function {
         argumentsMax = 1;
     }
 
-    abstract @Nullable Object apply(List<@Nullable Object> values);
+    /**
+     * @param cost receives the steps of a long computation, and may throw
+     */
+    abstract @Nullable Object apply(List<@Nullable Object> values, IntConsumer cost);
 
     private static @Nullable Number number(@Nullable Object value) {
         return switch (value) {

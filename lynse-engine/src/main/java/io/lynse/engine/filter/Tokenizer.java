@@ -2,7 +2,6 @@ package io.lynse.engine.filter;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
@@ -36,7 +35,7 @@ record Tokenizer(boolean splitsAtWhitespace, boolean lowercases) {
             if (isSeparator(character)) {
                 if (start < at) {
                     String token = text.substring(start, at);
-                    if (test.test(lowercases ? token.toLowerCase(Locale.ROOT) : token)) return true;
+                    if (test.test(lowercases ? CaseMapping.lower(token, cost) : token)) return true;
                 }
                 start = next;
             }
