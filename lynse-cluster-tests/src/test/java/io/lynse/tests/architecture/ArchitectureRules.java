@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.sun.management.OperatingSystemMXBean;
 import com.tngtech.archunit.lang.ArchRule;
 
 import java.time.Clock;
@@ -349,6 +350,18 @@ final class ArchitectureRules {
                                 .resideOutsideOfPackage(layout.packagesUnder("wire.v1"))
                                 .should(Conditions.beInNullMarkedPackage()),
                         "NoPackageInfo"),
+                new ArchitectureRule(
+                        "only the memory plan reads the size of the heap or of the machine",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(allPackages)
+                                .and()
+                                .doNotHaveFullyQualifiedName(layout.root() + ".memory.MemoryPlan")
+                                .should()
+                                .callMethod(Runtime.class, "maxMemory")
+                                .orShould()
+                                .callMethod(OperatingSystemMXBean.class, "getTotalMemorySize"),
+                        "CacheWithOwnLimit"),
                 new ArchitectureRule(
                         "no class is named Util, Helper or Manager",
                         noClasses()

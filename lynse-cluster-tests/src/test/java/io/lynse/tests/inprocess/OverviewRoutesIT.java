@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,34 @@ class OverviewRoutesIT {
             await().atMost(Server.TIMEOUT)
                     .untilAsserted(() -> assertThat(events(api, "")).contains(down));
             await().atMost(Server.TIMEOUT).untilAsserted(() -> assertHasActivity(api));
+        }
+    }
+
+    @Test
+    void anEqualNodeReportsItsMemoryPlan() throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        Path config =
+                Files.writeString(
+                        directory.resolve("node.yaml"),
+                        """
+                        cluster:
+                          node_id: only
+                          seeds: ["127.0.0.1:%1$d"]
+                          grpc_port: %1$d
+                          roles: [meta, ingest, query]
+                          groups: 1
+                          replication_factor: 1
+                        """
+                                .formatted(ports.get(1)));
+        try (Server node =
+                Server.equalNode(config, directory.resolve("data"), "127.0.0.1", ports.get(0))) {
+            Api api = node.api();
+            api.callWithRetry("/create_database", Map.of("database_name", "shop"));
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(
+                            () ->
+                                    assertHasMemoryPlan(
+                                            data(api, "/api/v1/cluster/status").at("/nodes/0")));
         }
     }
 
