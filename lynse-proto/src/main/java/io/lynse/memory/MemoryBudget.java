@@ -6,7 +6,12 @@ import io.lynse.error.LynseException;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Limits the bytes of one kind of memory that all requests together may hold. If the budget is
@@ -19,6 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * fraction of the headroom, and a smaller request still finds room. This is the dynamic threshold
  * of Choudhury and Hahne, which needs no knowledge of who sent a request.
  *
+ * <p>Beyond the headroom, API keys share the budget as {@link FairMemory} describes. Only then does
+ * a request wait, briefly, for the query that gives way.
+ *
  * <p>This class is thread-safe.
  */
 public final class MemoryBudget {
@@ -26,6 +34,18 @@ public final class MemoryBudget {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private static final int HEADROOM_FACTOR = 4;
+
+    /** Smaller shares are not listed, so that a short query touches no shared collection. */
+    private static final long LISTED_BYTES_MIN = 1 << 20;
+
+    private static final Duration YIELD_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration YIELD_POLL_INTERVAL = Duration.ofMillis(2);
+
+    private static final LynseError YIELDED =
+            new LynseError.Overloaded(
+                    "The query was cancelled because its API key held more than its share of the"
+                            + " node's memory, and another key needed memory. Retry later.",
+                    RETRY_AFTER);
 
     /** The pool of budgets outside the plan. It is so large that only their own limits apply. */
     private static final MemoryPool UNPLANNED = new MemoryPool(new MemoryPlan(1L << 58, 1L << 60));
@@ -35,6 +55,7 @@ public final class MemoryBudget {
     private final boolean hasHeadroom;
     private final @Nullable MemoryAccount partner;
     private final AtomicLong rejections = new AtomicLong();
+    private final Map<Share, MemoryHolder> largeShares = new ConcurrentHashMap<>();
 
     /** The budgets of reads and of writes, which share one limit. */
     public record Pair(MemoryBudget reads, MemoryBudget writes) {}
@@ -139,7 +160,15 @@ public final class MemoryBudget {
         /** The part of {@link #held} that is headroom. Guarded by this. */
         private long heldHeadroom;
 
+        private volatile @Nullable MemoryHolder holder;
+        private boolean listed;
+
         private Share() {}
+
+        /** Makes this share take part in the fair sharing between keys, if the query has a key. */
+        public void assignTo(MemoryHolder query) {
+            if (!query.owner().isEmpty()) holder = query;
+        }
 
         MemoryBudget budget() {
             return MemoryBudget.this;
@@ -151,8 +180,8 @@ public final class MemoryBudget {
          * @throws LynseException PayloadTooLarge if the share would exceed the whole budget;
          *     Overloaded if the bytes are not available now
          */
-        public synchronized void grow(long more) {
-            if (tryGrow(more) || tryGrowInHeadroom(more)) return;
+        public void grow(long more) {
+            if (tryGrowAnywhere(more) || tryGrowAfterYield(more)) return;
             rejections.incrementAndGet();
             account.countRefusal();
             long total = held + more;
@@ -171,12 +200,45 @@ public final class MemoryBudget {
                             RETRY_AFTER));
         }
 
+        private synchronized boolean tryGrowAnywhere(long more) {
+            return tryGrow(more) || tryGrowInHeadroom(more);
+        }
+
+        /** Cancels queries of a key that holds more than its share, and waits for their memory. */
+        private boolean tryGrowAfterYield(long more) {
+            MemoryHolder asking = holder;
+            if (asking == null || more > bytesMax() - held) return false;
+            long start = System.nanoTime();
+            while (!asking.isCancelled() && System.nanoTime() - start < YIELD_TIMEOUT.toNanos()) {
+                MemoryHolder victim =
+                        FairMemory.victim(otherHoldings(), asking.owner(), held + more, bytesMax());
+                if (victim == null) break;
+                if (!victim.cancel(YIELDED)) LockSupport.parkNanos(YIELD_POLL_INTERVAL.toNanos());
+                if (tryGrowAnywhere(more)) return true;
+            }
+            return tryGrowAnywhere(more);
+        }
+
+        private List<FairMemory.Holding> otherHoldings() {
+            var holdings = new ArrayList<FairMemory.Holding>();
+            largeShares.forEach(
+                    (share, query) -> {
+                        if (share != this) holdings.add(new FairMemory.Holding(query, share.held));
+                    });
+            return holdings;
+        }
+
         /** Reserves bytes outside the headroom. A share that succeeds gives its headroom back. */
         synchronized boolean tryGrow(long more) {
             if (more > bytesMax() - held || !tryReserve(heldHeadroom + more)) return false;
             if (heldHeadroom > 0) account.releaseHeadroom(heldHeadroom);
             heldHeadroom = 0;
             held += more;
+            MemoryHolder query = holder;
+            if (!listed && query != null && held >= LISTED_BYTES_MIN) {
+                largeShares.put(this, query);
+                listed = true;
+            }
             return true;
         }
 
@@ -200,6 +262,10 @@ public final class MemoryBudget {
             account.release(less - fromHeadroom);
             heldHeadroom -= fromHeadroom;
             held -= less;
+            if (listed && held == 0) {
+                largeShares.remove(this);
+                listed = false;
+            }
         }
 
         public long bytes() {

@@ -76,6 +76,11 @@ public final class RequestMemory implements AutoCloseable {
                 : new RequestMemory(heap.budget(), offHeap.budget());
     }
 
+    /** Returns the shares that this memory holds in its budgets. */
+    public List<MemoryBudget.Share> shares() {
+        return heap == null || offHeap == null ? List.of() : List.of(heap, offHeap);
+    }
+
     /**
      * Allocates a zeroed, little-endian block with position 0.
      *

@@ -2,6 +2,7 @@ package io.lynse.model;
 
 import io.lynse.error.LynseError;
 import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryHolder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>This class is thread-safe.
  */
-public final class QueryControl {
+public final class QueryControl implements MemoryHolder {
 
     /** The control of work that cannot be cancelled. It keeps no listeners and no shares. */
     public static final QueryControl NONE = new QueryControl();
@@ -43,7 +44,7 @@ public final class QueryControl {
         this.owner = owner;
     }
 
-    /** Returns the name of the API key that sent the query, or an empty string. */
+    @Override
     public String owner() {
         return owner;
     }
@@ -60,6 +61,7 @@ public final class QueryControl {
      * @param why the error for the query's client
      * @return false if the query was already cancelled, or cannot be cancelled
      */
+    @Override
     public boolean cancel(LynseError why) {
         List<Runnable> waiting;
         synchronized (this) {
@@ -72,6 +74,7 @@ public final class QueryControl {
         return true;
     }
 
+    @Override
     public boolean isCancelled() {
         return reason != null;
     }
@@ -98,9 +101,12 @@ public final class QueryControl {
         return () -> {};
     }
 
-    /** Counts a share of a memory budget toward {@link #memoryBytes}. */
+    /**
+     * Counts a share of a memory budget toward {@link #memoryBytes}, and toward the key's share.
+     */
     public Registration track(MemoryBudget.Share share) {
         if (this == NONE) return () -> {};
+        share.assignTo(this);
         synchronized (this) {
             shares.add(share);
         }

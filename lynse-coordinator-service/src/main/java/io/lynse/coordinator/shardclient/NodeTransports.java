@@ -11,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.wire.QueryOwner;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.ShardGrpc;
@@ -85,6 +86,12 @@ final class NodeTransports {
         ShardGrpc.ShardBlockingV2Stub stub = transport == Transport.GRPC ? grpcStub : httpStub;
         if (stub == null) {
             throw new IllegalArgumentException("a hosted member has no HTTP transport");
+        }
+        String owner = deadline.control().owner();
+        if (!owner.isEmpty()) {
+            var headers = new Metadata();
+            headers.put(QueryOwner.HEADER, owner);
+            stub = stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
         }
         return stub.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     }

@@ -4,6 +4,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.error.CancelledQueries;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.FilterScope;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
@@ -68,6 +69,7 @@ public final class QueryFilter implements Filter {
             HttpErrors.write(in, out, overQuota);
             return;
         }
+        BodyFilter.memory(in).shares().forEach(query.control()::track);
         CancelledQueries.attach(in, query.control());
         int status = 500;
         try {

@@ -125,7 +125,12 @@ public final class QueryBudget implements AutoCloseable {
     /** Throws QUERY_TIMEOUT if the deadline has passed, or if the query was cancelled. */
     public void checkDeadline() {
         if (cancelled) throw cancelled();
-        if (deadline.passed()) throw timeout();
+        if (!deadline.passed()) return;
+        // A shard can cancel a query for its memory, and the coordinator must report that reason.
+        if (deadline.control().reason() instanceof LynseError.Overloaded yielded)
+            throw new QueryException(
+                    QueryException.Code.TOO_MANY_REQUESTS, yielded.message(), null);
+        throw timeout();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.lynse.shard.grpc;
 
 import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -11,6 +12,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.model.QueryControl;
+import io.lynse.wire.QueryOwner;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +26,17 @@ final class Deadlines implements ServerInterceptor {
     private static final LynseError CANCELLED =
             new LynseError.DeadlineExceeded("the caller cancelled the call");
 
+    private static final Context.Key<String> OWNER = Context.keyWithDefault("query-owner", "");
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (Context.current().getDeadline() != null) return next.startCall(call, headers);
+        if (Context.current().getDeadline() != null) {
+            String owner = headers.get(QueryOwner.HEADER);
+            if (owner == null) return next.startCall(call, headers);
+            return Contexts.interceptCall(
+                    Context.current().withValue(OWNER, owner), call, headers, next);
+        }
         StatusRuntimeException rejection =
                 GrpcErrors.toGrpc(LynseError.invalid("deadline", "a call must carry a deadline"));
         Metadata trailers = rejection.getTrailers();
@@ -40,7 +49,7 @@ final class Deadlines implements ServerInterceptor {
      * then ends soon after its caller has given up, or its member has stopped.
      */
     static Deadline untilCancelled() {
-        var control = new QueryControl();
+        var control = new QueryControl(OWNER.get());
         Deadline deadline = current().controlledBy(control);
         Context.current().addListener(_ -> control.cancel(CANCELLED), Runnable::run);
         return deadline;
