@@ -85,7 +85,7 @@ public record HttpApiSettings(
                         topic = "logging",
                         yaml = false,
                         help =
-                                "Logs searches that take longer than this. `0` disables the slow"
+                                "Logs queries that take longer than this. `0` disables the slow"
                                         + " query log.")
                 @DefaultValue("1000ms")
                 Duration slowQuery,

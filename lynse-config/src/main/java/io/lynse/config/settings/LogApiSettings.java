@@ -62,7 +62,8 @@ public record LogApiSettings(
                         max = 1_000_000,
                         help =
                                 "Log queries that one process coordinates at once. Further queries"
-                                        + " get status 429.")
+                                    + " get status 429, unless their API key has less than an equal"
+                                    + " share.")
                 @DefaultValue("10")
                 int maxConcurrentQueries,
         @Env("LYNSE_CLUSTER_PARTITION_COUNT")
