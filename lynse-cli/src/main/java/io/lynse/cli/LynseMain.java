@@ -13,6 +13,7 @@ import io.lynse.cli.query.LookupCommand;
 import io.lynse.cli.query.QueryCommand;
 import io.lynse.cli.query.SavedCommand;
 import io.lynse.cli.query.TailCommand;
+import io.lynse.cli.running.QueriesCommand;
 import io.lynse.cli.status.StatusCommand;
 import io.lynse.cli.transfer.ExportCommand;
 import io.lynse.cli.transfer.ImportCommand;
@@ -55,6 +56,7 @@ import java.util.Map;
             CollectionsCommand.class,
             SearchCommand.class,
             StatusCommand.class,
+            QueriesCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             RetentionCommand.class,

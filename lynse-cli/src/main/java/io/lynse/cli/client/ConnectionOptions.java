@@ -6,26 +6,33 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
 
 import java.net.URI;
 import java.time.Duration;
 
-/** The options that select a server and its API key. */
+/** The options that select a server and its API key. Subcommands inherit them. */
 public final class ConnectionOptions {
 
     @Option(
             names = "--url",
+            scope = ScopeType.INHERIT,
             paramLabel = "URL",
             description = "the URL of any node or coordinator; default ${DEFAULT-VALUE}")
     @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
     private String url;
 
     // As a second name of --url, the longer name would replace --url in every error message.
-    @Option(names = "--server", paramLabel = "URL", description = "the same as --url")
+    @Option(
+            names = "--server",
+            scope = ScopeType.INHERIT,
+            paramLabel = "URL",
+            description = "the same as --url")
     private @Nullable String server;
 
     @Option(
             names = "--api-key",
+            scope = ScopeType.INHERIT,
             paramLabel = "KEY",
             defaultValue = "${env:LYNSE_API_KEY}",
             description = "the server's API key, if required (LYNSE_API_KEY)")
@@ -35,6 +42,7 @@ public final class ConnectionOptions {
 
     @Option(
             names = {"-h", "--help"},
+            scope = ScopeType.INHERIT,
             usageHelp = true,
             description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it

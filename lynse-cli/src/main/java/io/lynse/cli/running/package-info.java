@@ -1,0 +1,5 @@
+/** The command {@code lynse queries}. */
+@NullMarked
+package io.lynse.cli.running;
+
+import org.jspecify.annotations.NullMarked;
