@@ -16,6 +16,7 @@ const PAGES = [
   { name: 'logs', title: 'Logs', load: () => import('./pages/logs/page.js') },
   { name: 'alerts', title: 'Alerts', load: () => import('./pages/alerts/page.js') },
   { name: 'vectors', title: 'Vectors', load: () => import('./pages/vectors/page.js') },
+  { name: 'queries', title: 'Queries', load: () => import('./pages/queries/page.js') },
 ];
 
 const header = /** @type {HTMLElement} */ (document.getElementById('top'));

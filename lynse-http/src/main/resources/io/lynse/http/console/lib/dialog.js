@@ -7,9 +7,10 @@ import { html, render } from '../vendor/lit-html.js';
  * @param {unknown} options.body text or a template, which may contain named inputs
  * @param {string} options.action the label of the button that confirms
  * @param {boolean} [options.danger] whether that button is red
+ * @param {string} [options.dismiss] the label of the other button
  * @returns {Promise<FormData | null>} the values of the inputs, or null if the user cancelled
  */
-export function showDialog({ title, body, action, danger = false }) {
+export function showDialog({ title, body, action, danger = false, dismiss = 'Cancel' }) {
   const dialog = document.createElement('dialog');
   dialog.ariaLabel = title;
   return new Promise((resolve) => {
@@ -27,7 +28,7 @@ export function showDialog({ title, body, action, danger = false }) {
           <h2>${title}</h2>
           <div class="stack">${body}</div>
           <div class="row end">
-            <button type="button" @click=${() => dialog.close()}>Cancel</button>
+            <button type="button" @click=${() => dialog.close()}>${dismiss}</button>
             <button type="submit" class=${danger ? 'danger' : 'primary'}>${action}</button>
           </div>
         </form>
