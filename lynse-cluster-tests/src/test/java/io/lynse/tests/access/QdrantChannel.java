@@ -21,7 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 
 /** Sends any bytes to the gRPC port of the Qdrant-compatible API. It never retries a call. */
-record QdrantChannel(ManagedChannel channel) implements AutoCloseable {
+public record QdrantChannel(ManagedChannel channel) implements AutoCloseable {
     private static final MethodDescriptor.Marshaller<byte[]> BYTES =
             new MethodDescriptor.Marshaller<>() {
                 @Override
@@ -39,7 +39,7 @@ record QdrantChannel(ManagedChannel channel) implements AutoCloseable {
                 }
             };
 
-    static QdrantChannel at(int port) {
+    public static QdrantChannel at(int port) {
         return at(port, InsecureChannelCredentials.create());
     }
 
@@ -76,7 +76,7 @@ record QdrantChannel(ManagedChannel channel) implements AutoCloseable {
         }
     }
 
-    Status.Code status(String method, String key, byte[] request) {
+    public Status.Code status(String method, String key, byte[] request) {
         return status(method, key, request, CallOptions.DEFAULT);
     }
 
