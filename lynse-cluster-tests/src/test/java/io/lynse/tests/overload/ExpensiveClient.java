@@ -100,10 +100,10 @@ final class ExpensiveClient {
                 exchange(socket, request, response);
             } catch (IOException failed) {
                 failure = failed.toString();
-            } finally {
-                closing.cancel(false);
             }
-            if (socket.isClosed()) return new Outcome(Type.DISCONNECTED, "");
+            closing.cancel(false);
+            // A socket also closes itself if it cannot connect.
+            if (socket.isConnected() && socket.isClosed()) return new Outcome(Type.DISCONNECTED, "");
             return outcome(request, response.toString(UTF_8), failure);
         }
     }

@@ -1,5 +1,8 @@
 package io.lynse.tests.overload;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 import io.lynse.model.Deadline;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.overload.RequestSequence.Numbered;
@@ -43,6 +46,7 @@ final class OverloadTrial {
     private final SmallRequests small = new SmallRequests(report);
     private final AtomicInteger issued = new AtomicInteger();
     private final AtomicLong peakDiskBytes = new AtomicLong();
+    private final Set<String> exited = ConcurrentHashMap.newKeySet();
     private final Deadline end;
     private volatile boolean aborted;
 
@@ -151,7 +155,7 @@ final class OverloadTrial {
     private void checkNodes() {
         for (TrialNode node : nodes) {
             Node process = node.process();
-            if (process.isAlive()) continue;
+            if (process.isAlive() || !exited.add(process.name())) continue;
             aborted = true;
             List<String> lines = process.output().lines().toList();
             report.fail(
