@@ -1,4 +1,4 @@
-/** A pool for the CPU-bound work of queries, with time slices and deadlines. */
+/** Time slices for CPU-bound work: a pool for queries, and pauses for virtual threads. */
 @NullMarked
 package io.lynse.compute;
 

@@ -103,7 +103,8 @@ final class ExpensiveClient {
             }
             closing.cancel(false);
             // A socket also closes itself if it cannot connect.
-            if (socket.isConnected() && socket.isClosed()) return new Outcome(Type.DISCONNECTED, "");
+            if (socket.isConnected() && socket.isClosed())
+                return new Outcome(Type.DISCONNECTED, "");
             return outcome(request, response.toString(UTF_8), failure);
         }
     }

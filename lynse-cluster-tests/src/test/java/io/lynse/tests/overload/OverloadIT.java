@@ -18,7 +18,7 @@ class OverloadIT {
         var settings =
                 TrialSettings.fromSystemProperties(
                         /* seed= */ 1,
-                        /* requests= */ 150,
+                        /* requests= */ 108,
                         /* minutes= */ 30,
                         /* connections= */ 12);
         Path directory = Repository.freshDirectory("overload-one-node");

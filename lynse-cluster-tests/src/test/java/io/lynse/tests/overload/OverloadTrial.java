@@ -1,8 +1,5 @@
 package io.lynse.tests.overload;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-
 import io.lynse.model.Deadline;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.overload.RequestSequence.Numbered;
@@ -16,7 +13,9 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

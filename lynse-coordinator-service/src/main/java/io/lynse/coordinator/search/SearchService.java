@@ -1,12 +1,12 @@
 package io.lynse.coordinator.search;
 
+import io.lynse.compute.TimeSlice;
 import io.lynse.coordinator.merge.TopK;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.GroupHits;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.limit.TimeSlice;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.Deadline;

@@ -5,7 +5,7 @@ import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 
-import io.lynse.http.limit.TimeSlice;
+import io.lynse.compute.TimeSlice;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Hits;
 import io.lynse.wire.v1.BatchSearchReply;

@@ -1,5 +1,6 @@
 package io.lynse.http.codec;
 
+import io.lynse.compute.TimeSlice;
 import io.lynse.query.budget.QueryWork;
 
 import jakarta.servlet.http.HttpServletResponse;
@@ -25,6 +26,7 @@ abstract class ResponseBuffer {
 
     private final @Nullable OutputStream out;
     private boolean sent;
+    private @Nullable TimeSlice slice;
 
     /**
      * Creates a buffer.
@@ -71,12 +73,12 @@ abstract class ResponseBuffer {
         response.getOutputStream().write(bytes, 0, size);
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not time-sliced
     private void send(OutputStream to) {
         sent = true;
         // A slow client must not hold the core of a query, and a fast one must not hold a carrier.
         QueryWork.releaseCore();
-        if (Thread.currentThread().isVirtual()) Thread.yield();
+        if (slice == null) slice = TimeSlice.forBody(System::nanoTime);
+        slice.pauseIfExpired();
         try {
             to.write(bytes, 0, size);
         } catch (IOException disconnected) {

@@ -69,7 +69,9 @@ public abstract sealed class EventCollector permits IngestRequest, ListenerBatch
                     new LynseError.Unavailable(
                             "the cluster has no shard groups yet", Duration.ofSeconds(1)));
         }
-        for (int shard = 0; shard < shardCount; shard++) shards.add(new PartBuilder(shard, memory));
+        var partMemory = new PartMemory(memory);
+        for (int shard = 0; shard < shardCount; shard++)
+            shards.add(new PartBuilder(shard, memory, partMemory));
     }
 
     public RequestMemory memory() {

@@ -43,6 +43,7 @@ final class PartBuilder {
 
     private final int shard;
     private final RequestMemory memory;
+    private final PartMemory partMemory;
     private final List<IngestPart> parts = new ArrayList<>();
     private final List<PendingBatch> batches = new ArrayList<>();
     private final Map<String, OpenBatch> open = new LinkedHashMap<>();
@@ -51,7 +52,8 @@ final class PartBuilder {
     private long heapBytes;
     private long chargedBytes;
 
-    PartBuilder(int shard, RequestMemory memory) {
+    PartBuilder(int shard, RequestMemory memory, PartMemory partMemory) {
+        this.partMemory = partMemory;
         this.shard = shard;
         this.memory = memory;
     }
@@ -112,7 +114,9 @@ final class PartBuilder {
 
     private void endPart() {
         ByteBuffer block =
-                memory.allocate(open.values().stream().mapToLong(OpenBatch::encodedBytes).sum());
+                partMemory.allocate(
+                        Math.toIntExact(
+                                open.values().stream().mapToLong(OpenBatch::encodedBytes).sum()));
         var streams = new ArrayList<IngestPart.StreamEvents>();
         open.forEach(
                 (stream, each) -> {

@@ -1,5 +1,6 @@
 package io.lynse.http.limit;
 
+import io.lynse.compute.TimeSlice;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
@@ -23,7 +24,6 @@ public final class ParsePacer {
     /** The cost of an event beyond its bytes. A refused event can cost an exception. */
     public static final int EVENT_BYTES = 1 << 10;
 
-    private static final Duration SLICE = Duration.ofMillis(2);
     private static final String ATTRIBUTE = ParsePacer.class.getName();
 
     private final TimeSlice slice;
@@ -31,7 +31,7 @@ public final class ParsePacer {
     private @Nullable Deadline deadline;
 
     public ParsePacer(LongSupplier nanoClock) {
-        slice = new TimeSlice(SLICE, nanoClock);
+        slice = TimeSlice.forBody(nanoClock);
     }
 
     /** Returns the pacer that all readers of the request's body share. */

@@ -1,6 +1,6 @@
 package io.lynse.http.syslog;
 
-import io.lynse.http.limit.TimeSlice;
+import io.lynse.compute.TimeSlice;
 import io.lynse.http.syslog.FrameSplitter.Input;
 import io.lynse.model.Deadline;
 

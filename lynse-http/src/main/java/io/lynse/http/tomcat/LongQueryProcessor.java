@@ -1,6 +1,6 @@
 package io.lynse.http.tomcat;
 
-import io.lynse.http.limit.TimeSlice;
+import io.lynse.compute.TimeSlice;
 import io.lynse.memory.MemoryBudget;
 
 import org.apache.coyote.Processor;

@@ -1,6 +1,6 @@
 package io.lynse.http.tomcat;
 
-import io.lynse.http.limit.TimeSlice;
+import io.lynse.compute.TimeSlice;
 
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;

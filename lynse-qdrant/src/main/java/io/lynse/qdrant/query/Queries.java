@@ -1,8 +1,8 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.backend.Backend;
+import io.lynse.compute.TimeSlice;
 import io.lynse.http.limit.Limits;
-import io.lynse.http.limit.TimeSlice;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;

@@ -1,12 +1,12 @@
 package io.lynse.shard.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.lynse.compute.TimeSlice;
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.limit.TimeSlice;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.RequestMemory;
 import io.lynse.memory.RequestMemorySource;
