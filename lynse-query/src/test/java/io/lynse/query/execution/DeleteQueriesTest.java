@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
@@ -15,6 +16,7 @@ import io.lynse.wire.v1.DeleteEvents;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
@@ -142,6 +144,81 @@ class DeleteQueriesTest implements DeletionTarget {
         assertThatThrownBy(() -> delete(text)).isInstanceOf(QueryException.class);
         assertThatThrownBy(() -> cluster.run(text)).isInstanceOf(QueryException.class);
         assertThat(deleted).isEmpty();
+    }
+
+    /** The event of the user u0 has the session {@code *}, and that of u1 has an empty one. */
+    private void appendSessions() {
+        List<String> sessions = List.of("*", "", "s", "s2", "s2");
+        for (int i = 0; i < sessions.size(); i++) {
+            cluster.a.append(
+                    "c",
+                    List.of(InMemoryShard.event(i, "user", "u" + i, "session", sessions.get(i))));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[search index=c user=u0 | fields session]",
+                "[search index=c user=u0 | return session]",
+                "[search index=c user=u0 | fields session | format]",
+                "[search index=c user=u0 | stats values(session) as session]",
+                "session IN [search index=c user=u0 | fields session]",
+                "[search index=c [search index=c user=u0 | fields session] | fields user]",
+                "[search index=c user=u1 | fields session]",
+                "[search index=c user=u2 | return $session]",
+                "[search index=c user=u2 | rename session as query | fields query]",
+                "[search index=c user=u2 | fields sesion index]",
+                "[search index=c user=u2 | fields sesion index | format]",
+                "[search index=c user=u2 | fields sesion* index]",
+                "[search index=c user=u2 | fields _time index]",
+                "[| makeresults format=json data=\"[{\\\"index\\\":\\\"c\\\"},{\\\"user\\\":1}]\"]",
+                "NOT [search index=none | fields user]",
+                "user NOT IN [search index=none | fields user]",
+                "\"\"",
+                "\" \"",
+                "\"**\"",
+                "user=\"**\"",
+                "user>=\"\"",
+                "[search index=c \"\" user=u3 | fields user]",
+                "| where contains(user, \"\")",
+                "| where user=\"u2\" OR match(user, \"\")",
+                "| where like(user, \"%%\")",
+                "| where user > \"\""
+            })
+    void aStoredPatternOrAnEmptyPartRefusesTheDeletion(String condition) {
+        appendSessions();
+
+        assertThatThrownBy(() -> delete("index=c " + condition + " | delete"))
+                .isInstanceOfSatisfying(
+                        QueryException.class,
+                        refusal ->
+                                assertThat(refusal.code())
+                                        .isEqualTo(QueryException.Code.INVALID_QUERY));
+        assertThat(deleted).isEmpty();
+        assertThatCode(() -> cluster.run("index=c " + condition))
+                .as("without delete")
+                .doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    2; [search index=c user=u3 | fields session]
+                    1; [search index=c user=u3 | return session user]
+                    2; [search index=c [search index=c user=u3 | fields session] | stats count by user | fields user]
+                    1; [| makeresults | eval user="u2" | fields user]
+                    3; NOT [search index=c user=u3 | fields session]
+                    1; | where session = "*"
+                    1; session=""
+                    5; session=*
+                    """)
+    void exactConditionsDeleteTheirEvents(long events, String condition) {
+        appendSessions();
+
+        assertThat(delete("index=c " + condition + " | delete").events()).isEqualTo(events);
     }
 
     @Test
