@@ -44,9 +44,14 @@ public final class QueryBudget implements AutoCloseable {
 
     /** Estimates the heap size of a value, or of a map or list of values. */
     public static long sizeOf(@Nullable Object value) {
+        // Every computed value passes here, so the common cases stay small enough to be inlined.
+        if (value instanceof String text) return OBJECT_BYTES + 2L * text.length();
+        if (value instanceof Number || value instanceof Boolean) return OBJECT_BYTES / 2;
+        return value == null ? 0 : sizeOfComposite(value);
+    }
+
+    private static long sizeOfComposite(Object value) {
         return switch (value) {
-            case null -> 0;
-            case String text -> OBJECT_BYTES + 2L * text.length();
             case List<?> list -> {
                 long bytes = OBJECT_BYTES;
                 for (Object element : list) bytes += Long.BYTES + sizeOf(element);

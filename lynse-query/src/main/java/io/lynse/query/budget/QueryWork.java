@@ -133,6 +133,15 @@ public final class QueryWork {
         if ((work.stepsLeft -= bytes >> 2) < 0) work.checkpoint();
     }
 
+    /** Releases the allocations since a {@link #mark}, and charges their result instead. */
+    public static void replaceSince(long mark, long resultBytes) {
+        QueryWork work = current();
+        if (work == null) return;
+        work.release(mark + resultBytes);
+        work.growTo(work.allocatedBytes);
+        if ((work.stepsLeft -= resultBytes >> 2) < 0) work.checkpoint();
+    }
+
     /** Requires room for one buffer that grows. Unlike allocations, calls do not add up. */
     public static void requireRoom(long bytes) {
         QueryWork work = current();
@@ -218,7 +227,10 @@ public final class QueryWork {
     }
 
     private void growTo(long bytes) {
-        if (bytes <= reservedBytes + UNIT_BYTES) return;
+        if (bytes > reservedBytes + UNIT_BYTES) reserveUnits(bytes);
+    }
+
+    private void reserveUnits(long bytes) {
         long target = bytes / UNIT_BYTES * UNIT_BYTES;
         reserve(target - reservedBytes);
         reservedBytes = target;

@@ -18,7 +18,8 @@ public final class CompiledExpression {
     private final Node root;
 
     private CompiledExpression(Expr expression) {
-        root = compile(expression);
+        // The caller charges the result of the root.
+        root = compileUncharged(expression);
     }
 
     public static CompiledExpression of(Expr expression) {
@@ -46,7 +47,7 @@ public final class CompiledExpression {
         QueryWork.count(QueryWork.ITEM_STEPS);
         Node node = compileUncharged(expression);
         return switch (expression) {
-            case Expr.Call _, Expr.Calculate _, Expr.In _, Expr.Like _ -> charged(node);
+            case Expr.Call _, Expr.In _, Expr.Like _ -> charged(node);
             case Expr.Compare(Expr.Field _, var _, Expr.Literal _) -> node;
             case Expr.Compare _ -> charged(node);
             default -> node;
@@ -58,8 +59,7 @@ public final class CompiledExpression {
         return row -> {
             long mark = QueryWork.mark();
             Object value = node.evaluate(row);
-            QueryWork.releaseTo(mark);
-            QueryWork.allocate(QueryBudget.sizeOf(value));
+            QueryWork.replaceSince(mark, QueryBudget.sizeOf(value));
             return value;
         };
     }
@@ -145,8 +145,7 @@ public final class CompiledExpression {
                 Object operand = operands[i].evaluate(row);
                 if (operand == null) return null;
                 result = Arithmetic.apply(result, steps.get(i).operator(), operand);
-                QueryWork.releaseTo(mark);
-                QueryWork.allocate(QueryBudget.sizeOf(result));
+                QueryWork.replaceSince(mark, QueryBudget.sizeOf(result));
             }
             return result;
         };

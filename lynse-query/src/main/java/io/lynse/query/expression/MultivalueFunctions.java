@@ -136,6 +136,10 @@ final class MultivalueFunctions {
         Multivalues.requireWithinLimit((long) count);
         QueryWork.requireRoom((long) count * (Multivalues.SLOT_BYTES + QueryBudget.sizeOf(0L)));
         var numbers = new Multivalues.Builder();
+        if (isSmallInteger(start) && isSmallInteger(end) && isSmallInteger(step)) {
+            for (int i = 0; i < count; i++) numbers.add(start.longValue() + i * step.longValue());
+            return numbers.build();
+        }
         for (int i = 0; i < count; i++) {
             BigDecimal number = start.add(step.multiply(BigDecimal.valueOf(i)));
             // Removing the zeros takes quadratic time.
@@ -143,6 +147,10 @@ final class MultivalueFunctions {
             numbers.add(Values.number(number.stripTrailingZeros().toPlainString()));
         }
         return numbers.build();
+    }
+
+    private static boolean isSmallInteger(BigDecimal number) {
+        return number.scale() == 0 && number.precision() <= 18;
     }
 
     private static @Nullable BigDecimal step(Object value) {

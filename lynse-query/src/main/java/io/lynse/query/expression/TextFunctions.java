@@ -88,8 +88,7 @@ public final class TextFunctions {
                             ? Multivalues.map(right, each -> join(left, each))
                             : Multivalues.map(left, each -> join(each, right));
             if (result == null) return null;
-            QueryWork.releaseTo(mark);
-            QueryWork.allocate(QueryBudget.sizeOf(result));
+            QueryWork.replaceSince(mark, QueryBudget.sizeOf(result));
         }
         return result;
     }

@@ -91,15 +91,14 @@ public final class Values {
 
     /** Returns the text of a value. A double that is a whole number has no fraction. */
     public static String text(Object value) {
-        String text =
-                switch (value) {
-                    case String string -> string;
-                    case Double number -> doubleText(number);
-                    case List<?> list -> listText(list);
-                    default -> value.toString();
-                };
+        String text = value instanceof String string ? string : convertToText(value);
         QueryWork.count(16 + text.length());
         return text;
+    }
+
+    private static String convertToText(Object value) {
+        if (value instanceof Double number) return doubleText(number);
+        return value instanceof List<?> list ? listText(list) : value.toString();
     }
 
     private static String listText(List<?> list) {

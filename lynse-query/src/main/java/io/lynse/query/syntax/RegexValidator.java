@@ -21,6 +21,17 @@ import java.util.regex.Matcher;
 public final class RegexValidator {
     static final int CHARS_MAX = 2_000;
     static final int EXPANDED_SIZE_MAX = 4_000;
+    private static final int FOLDED_CHARS_MAX = 2_000_000;
+
+    /** RE2/J knows no letter with another case above this code point. */
+    private static final int FOLDED_CODE_POINT_MAX = 0x1044F;
+
+    private static final java.util.regex.Pattern IGNORE_CASE_FLAG =
+            java.util.regex.Pattern.compile("\\(\\?[a-zA-Z]*i");
+
+    /** One character of a class, and the hyphen after it if there is one. */
+    private static final java.util.regex.Pattern CLASS_CHAR =
+            java.util.regex.Pattern.compile("(?s)(?:\\\\x\\{0*(\\p{XDigit}{1,6})}|\\\\?(.))(-)?");
 
     private RegexValidator() {}
 
@@ -43,6 +54,14 @@ public final class RegexValidator {
                             + EXPANDED_SIZE_MAX
                             + " elements",
                     "Use smaller repetition counts, or use + or *.");
+        }
+        if (foldedChars(regex) > FOLDED_CHARS_MAX) {
+            throw SyntaxErrors.tooLarge(
+                    token,
+                    "the ranges of the case-insensitive regular expression have more than "
+                            + FOLDED_CHARS_MAX
+                            + " characters",
+                    "Remove the i flag, or use fewer ranges.");
         }
         if (RegexSyntax.foldsForever(regex)) {
             throw SyntaxErrors.invalid(
@@ -85,6 +104,28 @@ public final class RegexValidator {
                             + CHARS_MAX
                             + " characters. To find plain text, use contains.");
         }
+    }
+
+    /**
+     * RE2/J folds the case of each character of a range, and cannot be stopped while it compiles.
+     */
+    private static long foldedChars(String regex) {
+        if (!IGNORE_CASE_FLAG.matcher(regex).find()) return 0;
+        long chars = 0;
+        for (Matcher element = RegexSyntax.elements(regex); element.find(); ) {
+            if (!element.group().startsWith("[")) continue;
+            int rangeStart = -1;
+            for (Matcher each = CLASS_CHAR.matcher(element.group()); each.find(); ) {
+                int codePoint =
+                        each.group(1) == null
+                                ? each.group(2).codePointAt(0)
+                                : Integer.parseInt(each.group(1), 16);
+                if (rangeStart >= 0)
+                    chars += Math.max(0, Math.min(codePoint, FOLDED_CODE_POINT_MAX) - rangeStart);
+                rangeStart = each.group(3) == null ? -1 : codePoint;
+            }
+        }
+        return chars;
     }
 
     private static boolean expandsTooFar(String regex) {

@@ -162,6 +162,8 @@ class ScalarFunctionsTest {
         check("mvmap(mv, match(\"a\", mv))", List.of(false, true, false));
         check("match(a, missing) ?? match(a, mv)", null);
         checkFails("match(a, a . \"(\")", Code.INVALID_QUERY);
+        check("match(\"中\", \"(?i)" + "[一-龥]?".repeat(20) + "\")", true);
+        checkFails("match(a, \"(?i)" + "[一-龥]?".repeat(100) + "\")", Code.QUERY_TOO_LARGE);
         checkFails("match(a, a . \"{999}y{999}z{999}a{999}b{999}\")", Code.QUERY_TOO_LARGE);
     }
 
