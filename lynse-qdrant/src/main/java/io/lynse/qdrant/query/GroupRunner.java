@@ -132,6 +132,14 @@ final class GroupRunner {
     private Round round(Stage stage, int limit) {
         call.memory().uncountHeap(roundBytes);
         roundBytes = 0;
+        Round round = read(stage, limit);
+        long bytes = round.members().stream().mapToLong(Grouping.Member::heapBytes).sum();
+        call.memory().countHeap(bytes);
+        roundBytes = bytes;
+        return round;
+    }
+
+    private Round read(Stage stage, int limit) {
         try (RequestMemory memory = call.memory().sibling()) {
             Call step = call.with(memory);
             List<Hit> hits =
@@ -145,8 +153,7 @@ final class GroupRunner {
                                 var member =
                                         new Grouping.Member(
                                                 hit.withoutFields(), grouping.keysOf(fields));
-                                call.memory().countHeap(member.heapBytes());
-                                roundBytes += member.heapBytes();
+                                memory.countHeap(member.heapBytes());
                                 members.add(member);
                             });
             return new Round(members, hits.size() < limit);
