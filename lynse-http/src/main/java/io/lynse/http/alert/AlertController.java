@@ -96,7 +96,7 @@ final class AlertController {
             throws IOException {
         AlertRule rule = readRule(name, request, memory);
         var _ = new RuleQuery(rule, queries);
-        store.put(rule, System.currentTimeMillis(), deadline);
+        store.put(rule, loop.nowMillis(), deadline);
         audit("set_alert_rule", name).addKeyValue("enabled", rule.enabled()).log("audit");
         LogEnvelope.send(
                 response,
@@ -132,9 +132,9 @@ final class AlertController {
                 AlertJson.preview(rule, end, gate.run(deadline -> query.preview(end, deadline))));
     }
 
-    private static long endMillis(@Nullable String at) {
+    private long endMillis(@Nullable String at) {
         try {
-            return at == null ? System.currentTimeMillis() : Instant.parse(at).toEpochMilli();
+            return at == null ? loop.nowMillis() : Instant.parse(at).toEpochMilli();
         } catch (DateTimeException | ArithmeticException malformed) {
             throw LogErrors.validation("at must be an RFC 3339 time, such as 2026-01-15T08:00:00Z");
         }

@@ -5,6 +5,7 @@ import io.lynse.config.settings.AlertSettings;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.maintenance.alert.AlertLoop;
 import io.lynse.maintenance.alert.AlertStore;
+import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.query.api.LogQueries;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -29,9 +30,10 @@ public class AlertRoutes {
             AlertStore store,
             @Qualifier("unscopedLogQueries") LogQueries queries,
             AlertLoop.RoleSource roles,
+            LogSettingsService clocks,
             AlertSettings settings,
             MeterRegistry registry) {
-        return new AlertLoop(store, queries, roles, settings, registry);
+        return new AlertLoop(store, queries, roles, clocks::agreedTime, settings, registry);
     }
 
     /** Stops the rules before the node drains, which would make their queries fail. */

@@ -2,6 +2,7 @@ package io.lynse.maintenance.alert;
 
 import io.lynse.backend.health.HealthReport;
 import io.lynse.config.settings.AlertSettings;
+import io.lynse.maintenance.retention.AgreedTime;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.QueryException;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -71,6 +73,7 @@ public final class AlertLoop implements AutoCloseable {
             AlertStore store,
             LogQueries queries,
             RoleSource roles,
+            Supplier<AgreedTime> time,
             AlertSettings settings,
             MeterRegistry registry) {
         this.store = store;
@@ -85,7 +88,7 @@ public final class AlertLoop implements AutoCloseable {
                         destinations,
                         () -> !task.isClosed() && roles.role() == Role.LEADER,
                         meters,
-                        System::currentTimeMillis,
+                        time,
                         System::nanoTime);
         meters.gauge(
                 "rules",
@@ -196,6 +199,11 @@ public final class AlertLoop implements AutoCloseable {
         RuleRunner runner = runners.get(name);
         RuleState state = runner == null ? RuleState.EMPTY : runner.state();
         return RuleStatus.of(saved, state.finished() ? store.state(name, deadline) : state);
+    }
+
+    /** Returns the time by which the rules run, in Unix time. */
+    public long nowMillis() {
+        return services.time().get().millis();
     }
 
     /** Returns the names of the configured destinations. */

@@ -1,6 +1,8 @@
 package io.lynse.maintenance.alert;
 
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.maintenance.retention.AgreedTime;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -46,7 +49,7 @@ final class RuleRunner {
             List<? extends Destination> destinations,
             BooleanSupplier leader,
             AlertMeters meters,
-            LongSupplier wallMillis,
+            Supplier<AgreedTime> time,
             LongSupplier nanoClock) {
         Deadline after(Duration time) {
             return Deadline.after(time, nanoClock);
@@ -147,6 +150,12 @@ final class RuleRunner {
     }
 
     private void evaluateDueWindows() throws InterruptedException, SupersededException {
+        if (services.time().get().disputed())
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "The clocks of the nodes disagree, and no majority shows which is"
+                                    + " right. Correct the clock that lynse status reports as"
+                                    + " clock_skew."));
         if (afterOutage) {
             // Shippers were probably blocked too. Once queries work, allow time for their retries.
             var _ = query(state.latestEndMillis(now()));
@@ -293,6 +302,6 @@ final class RuleRunner {
     }
 
     private long now() {
-        return services.wallMillis().getAsLong();
+        return services.time().get().millis();
     }
 }

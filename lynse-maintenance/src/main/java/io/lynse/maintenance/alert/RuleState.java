@@ -40,7 +40,8 @@ record RuleState(
     /** Bounds the windows that a new leader evaluates again. */
     private static final long CHECKPOINT_MILLIS = Duration.ofMinutes(10).toMillis();
 
-    private static final long CLOCK_SKEW_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
+    /** The times of two nodes can differ slightly, although both use the agreed time. */
+    private static final long CLOCK_SKEW_MILLIS_MAX = Duration.ofSeconds(10).toMillis();
 
     /** The time of a transition, and the destinations of its notifications. */
     record Context(long nowMillis, Set<Destination.Kind> recipients) {
@@ -98,7 +99,11 @@ record RuleState(
                         context);
     }
 
-    /** Limits the missed windows, and rewinds a cursor that a wrong clock has put in the future. */
+    /**
+     * Limits the missed windows, and rewinds a cursor that a wrong clock has put in the future. The
+     * state does not show since when the clock was wrong, so the earlier windows are reported as a
+     * gap.
+     */
     RuleState withBoundedBacklog(Context context) {
         long latest = latestEndMillis(context.nowMillis());
         if (aheadOfClock(context.nowMillis())) {
@@ -110,7 +115,14 @@ record RuleState(
                                                     alert.firing(),
                                                     Math.min(alert.sinceMillis(), latest)))
                             .toList();
-            return new RuleState(saved, latest - rule().intervalMillis(), rewound, failure, outbox);
+            long cursor = latest - rule().intervalMillis();
+            String summary =
+                    "The clock was ahead, so the windows until %s were evaluated too early. Those that end after %s are evaluated again. Earlier ones may have missed events for as long as the clock was wrong."
+                            .formatted(
+                                    Instant.ofEpochMilli(cursorMillis),
+                                    Instant.ofEpochMilli(cursor));
+            return new RuleState(saved, cursor, rewound, failure, outbox)
+                    .reportGap(summary, cursor, context.nowMillis(), context);
         }
         long oldest = latest - MISSED_WINDOWS_MAX * rule().intervalMillis();
         return cursorMillis >= oldest
@@ -129,10 +141,13 @@ record RuleState(
                                 Instant.ofEpochMilli(nextEndMillis()),
                                 Instant.ofEpochMilli(throughMillis),
                                 reason);
-        Alert gap = Alert.about(rule(), SKIPPED, summary, cursorMillis);
         return new RuleState(saved, throughMillis, alerts, failure, outbox)
-                .enqueue(
-                        List.of(context.fired(gap), context.resolved(gap, throughMillis)), context);
+                .reportGap(summary, cursorMillis, throughMillis, context);
+    }
+
+    private RuleState reportGap(String summary, long fromMillis, long toMillis, Context context) {
+        Alert gap = Alert.about(rule(), SKIPPED, summary, fromMillis);
+        return enqueue(List.of(context.fired(gap), context.resolved(gap, toMillis)), context);
     }
 
     /**

@@ -100,6 +100,15 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.nanos()));
     }
 
+    /** Returns the time by which alert rules run. Never blocks. */
+    public AgreedTime agreedTime() {
+        TimedSurvey last = latest;
+        return AgreedTime.of(
+                last.survey(),
+                System.currentTimeMillis(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.nanos()));
+    }
+
     /** A backup or a restart right after the first event must find the settings and the clock. */
     @Override
     public void onEventsStored() {

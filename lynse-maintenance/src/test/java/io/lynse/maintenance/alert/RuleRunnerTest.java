@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.lynse.backend.saved.SavedObjects;
 import io.lynse.error.LynseException;
+import io.lynse.maintenance.retention.AgreedTime;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -37,6 +38,8 @@ class RuleRunnerTest {
     private final Receiver webhook = new Receiver(Destination.Kind.WEBHOOK);
     private final Receiver alertmanager = new Receiver(Destination.Kind.ALERTMANAGER);
     private long now;
+    private long clockError;
+    private boolean disputed;
     private boolean leads = true;
     private LongFunction<List<String>> hostsByEnd = _ -> List.of();
     private final RuleRunner.Services services =
@@ -46,7 +49,7 @@ class RuleRunnerTest {
                     List.of(webhook, alertmanager),
                     () -> leads,
                     new AlertMeters(new SimpleMeterRegistry()),
-                    () -> now * 1000,
+                    () -> new AgreedTime((now + clockError) * 1000, disputed),
                     () -> now * 1_000_000_000);
     private RuleRunner runner = new RuleRunner("r", services);
 
@@ -173,6 +176,43 @@ class RuleRunnerTest {
         burst(120, 200);
         runUntil(130);
         assertThat(webhook.about("a")).containsExactly("+a@120");
+    }
+
+    @ParameterizedTest(name = "{0} s ahead")
+    @ValueSource(longs = {40, 600})
+    void windowsThatAClockEvaluatedTooEarlyAreReportedAfterItsCorrection(long ahead)
+            throws Exception {
+        define(0, 0, true);
+        runUntil(5);
+        clockError = ahead;
+        runUntil(300);
+        assertThat(webhook.received).isEmpty();
+
+        clockError = 0;
+        burst(310, 310);
+        runUntil(330);
+
+        assertThat(webhook.received)
+                .containsExactly(
+                        "+" + RuleState.SKIPPED, "-" + RuleState.SKIPPED, "+a@310", "-a@320");
+    }
+
+    @Test
+    void disputedClocksFailTheRuleAndNoWindowIsLost() throws Exception {
+        define(0, 0, true);
+        runUntil(5);
+        clockError = 600;
+        disputed = true;
+        runUntil(300);
+        assertThat(webhook.received).containsExactly("+" + RuleState.FAILED);
+
+        clockError = 0;
+        disputed = false;
+        burst(50, 50);
+        runUntil(330);
+
+        assertThat(webhook.received)
+                .containsExactly("+" + RuleState.FAILED, "-" + RuleState.FAILED, "+a@50", "-a@60");
     }
 
     @Test
