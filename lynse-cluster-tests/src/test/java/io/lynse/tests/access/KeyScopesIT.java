@@ -10,14 +10,17 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.backend.Backend;
 import io.lynse.query.api.LogQueries;
+import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,7 @@ class KeyScopesIT {
         try (Server node =
                 Server.node(directory.resolve("node"), "127.0.0.1", ports.get(0), properties)) {
             new ScopeChecks(node).run();
+            checkPinOfBackup(node, directory.resolve("node/catalog.pinned"));
             QdrantScopeChecks.run(node, ports.get(1), ports.get(2));
             assertThat(exportOverGrpc(ports.get(3), ScopeChecks.MINE)).isEmpty();
             assertThatThrownBy(() -> exportOverGrpc(ports.get(3), ScopeChecks.HIDDEN))
@@ -57,6 +61,30 @@ class KeyScopesIT {
             assertThatThrownBy(() -> node.context().getBean(LogQueries.class).tail("", 0, 0))
                     .isInstanceOf(IllegalStateException.class);
         }
+    }
+
+    /** The pinned catalog names the commits that a copy of the data directory needs. */
+    private static void checkPinOfBackup(Server node, Path pinned) throws IOException {
+        Api operator = node.api().withKey(ScopeChecks.UNLIMITED);
+        Api limited = node.api().withKey(ScopeChecks.LIMITED);
+        Map<String, Object> own = Map.of("database_name", "mill", "collection_name", "c");
+        limited.call("/create_database", Map.of("database_name", "mill"));
+        limited.call("/required_collection", own);
+        operator.call("/checkpoint", own);
+        byte[] before = Files.readAllBytes(pinned);
+        var row = new HashMap<>(own);
+        row.putAll(Map.of("ids", List.of(1), "vectors", List.of(List.of(1, 2))));
+        limited.call("/add", row);
+
+        for (String route :
+                List.of("/commit", "/flush", "/checkpoint", "/close_collection", "/compact")) {
+            limited.call(route, own);
+            assertThat(pinned).as(route).hasBinaryContent(before);
+        }
+
+        operator.call("/checkpoint", own);
+        assertThat(Files.readAllBytes(pinned)).isNotEqualTo(before);
+        limited.call("/drop_database", Map.of("database_name", "mill"));
     }
 
     /** Sends one OTLP log record, whose body is {@code x}. */

@@ -2,6 +2,7 @@ package io.lynse.http.route;
 
 import io.lynse.backend.MaintenanceOperations;
 import io.lynse.backend.MaintenanceOperations.Durability;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -56,7 +57,12 @@ final class DurabilityController {
     @PostMapping("/checkpoint")
     @RoutePolicy(access = Access.ADMIN, traits = Trait.SCOPED)
     Envelope checkpoint(JsonObject body, Deadline deadline) {
-        return persist(body, Durability.CHECKPOINT, deadline);
+        // A checkpoint covers all data, and replaces the pin that an operator's backup relies on.
+        // The writes of a limited key are durable without it.
+        return persist(
+                body,
+                Caller.scope().isLimited() ? Durability.FLUSH : Durability.CHECKPOINT,
+                deadline);
     }
 
     @PostMapping("/close_collection")
