@@ -13,6 +13,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.model.text.Embedder;
 import io.lynse.model.text.Embedder.Purpose;
 import io.lynse.testkit.http.Api;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Text writes and searches on one node, with an endpoint that works and one that fails. */
@@ -241,6 +243,99 @@ class EmbeddingsIT {
         endpoint.respondWith(MockEmbeddings::embed);
         assertThat(server.api().post("/api/v1/query", query).orFail("similar").text())
                 .contains("disk failed");
+    }
+
+    @Test
+    void aRefusedTextIsNamedAndNothingIsWritten() throws IOException {
+        endpoint.respondWith(
+                request ->
+                        request.texts().stream().anyMatch(text -> text.contains("row 270 "))
+                                ? new Response(400, KEY)
+                                : MockEmbeddings.embed(request));
+
+        ApiResponse refused = post("/add", numberedRows(300), Map.of());
+
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.text()).contains("fields[270].text").doesNotContain(KEY);
+        endpoint.respondWith(MockEmbeddings::embed);
+        call("/add", numberedRows(300)); // fails if an id exists
+    }
+
+    @Test
+    void aRefusedQdrantDocumentIsNamedByItsPoint() throws IOException {
+        qdrant("DELETE", "", "").orFail("drop");
+        qdrant("PUT", "", "{'vectors':{'size':128,'distance':'Cosine'}}").orFail("create");
+        endpoint.respondWith(
+                request ->
+                        request.texts().contains("too long")
+                                ? new Response(413, "")
+                                : MockEmbeddings.embed(request));
+        String point = "{'id':%d,'vector':{'text':'%s','model':'mock-model'}}";
+
+        ApiResponse refused =
+                qdrant(
+                        "PUT",
+                        "/points",
+                        "{'points':[%s,%s]}"
+                                .formatted(
+                                        point.formatted(7, name), point.formatted(8, "too long")));
+
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.text()).contains("points[1]");
+    }
+
+    @Test
+    void aBatchThatIsTooLargeIsSplit() throws IOException {
+        endpoint.respondWith(
+                request ->
+                        request.texts().size() > 5
+                                ? new Response(400, "too many tokens")
+                                : MockEmbeddings.embed(request));
+
+        call("/add", numberedRows(41));
+
+        assertNearest("row 0 " + name, 0);
+        assertNearest("row 40 " + name, 40);
+    }
+
+    @Test
+    void aRateLimitIsRetriedMoreOftenThanOtherErrors() throws IOException {
+        var attempts = new AtomicInteger();
+        endpoint.respondWith(
+                request ->
+                        attempts.incrementAndGet() <= 4
+                                ? new Response(429, "busy")
+                                : MockEmbeddings.embed(request));
+
+        call("/add", uncachedRows);
+
+        assertThat(attempts).hasValue(5);
+    }
+
+    @Test
+    void aCancelledQueryStopsWaitingForARateLimit() {
+        var control = new QueryControl();
+        var attempts = new AtomicInteger();
+        endpoint.respondWith(
+                _ -> {
+                    attempts.incrementAndGet();
+                    control.cancel(LynseError.invalid("test", "cancelled"));
+                    return new Response(429, "busy");
+                });
+        Deadline deadline = Deadline.after(Server.TIMEOUT).controlledBy(control);
+
+        assertThatThrownBy(() -> embedder().embed(List.of(name), Purpose.QUERY, deadline))
+                .isInstanceOf(LynseException.class);
+        assertThat(attempts).hasValue(1);
+    }
+
+    private String numberedRows(int count) {
+        return "'ids':%s,'fields':[%s]"
+                .formatted(
+                        IntStream.range(0, count).boxed().toList(),
+                        IntStream.range(0, count)
+                                .mapToObj(row -> "{'text':'row " + row + " " + name + "'}")
+                                .collect(Collectors.joining(",")));
     }
 
     @Test

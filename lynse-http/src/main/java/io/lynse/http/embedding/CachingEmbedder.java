@@ -78,10 +78,21 @@ final class CachingEmbedder implements Embedder, AutoCloseable {
         cachedTexts.increment(found.size());
         List<String> missing =
                 inputs.stream().filter(input -> !found.containsKey(input)).distinct().toList();
-        for (int from = 0; from < missing.size(); from += settings.batchSize()) {
-            List<String> batch =
-                    missing.subList(from, Math.min(missing.size(), from + settings.batchSize()));
-            List<float[]> vectors = endpoint.embed(batch, deadline);
+        int batchSize = settings.batchSize();
+        int from = 0;
+        while (from < missing.size()) {
+            List<String> batch = missing.subList(from, Math.min(missing.size(), from + batchSize));
+            List<float[]> vectors;
+            try {
+                vectors = endpoint.embed(batch, deadline);
+            } catch (Endpoint.RefusedBatchException refused) {
+                // Either the batch is too large as a whole, or halving it finds the bad text.
+                batchSize = batch.size() / 2;
+                if (batchSize > 0) continue;
+                throw new RefusedTextException(inputs.indexOf(batch.getFirst()), refused.status)
+                        .toError("text");
+            }
+            from += batch.size();
             sentTexts.increment(batch.size());
             for (int i = 0; i < batch.size(); i++) {
                 found.put(batch.get(i), vectors.get(i));

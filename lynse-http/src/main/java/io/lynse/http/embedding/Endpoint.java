@@ -4,7 +4,6 @@ import io.lynse.config.settings.EmbeddingSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
-import io.lynse.net.Retries;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -20,6 +19,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +39,18 @@ final class Endpoint implements AutoCloseable {
     private static final int WAITING_MAX = 256;
     private static final long RESPONSE_BYTES_PER_TEXT = 256 << 10;
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    /** The endpoint has refused a batch as invalid or too large. */
+    static final class RefusedBatchException extends Exception {
+        final int status;
+
+        private RefusedBatchException(int status) {
+            super("HTTP " + status, null, false, false);
+            this.status = status;
+        }
+    }
 
     private final EmbeddingSettings settings;
     private final MeterRegistry registry;
@@ -64,7 +77,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     /** Returns the unit vectors of one batch. */
-    List<float[]> embed(List<String> texts, Deadline requestDeadline) {
+    List<float[]> embed(List<String> texts, Deadline requestDeadline) throws RefusedBatchException {
         Deadline deadline = requestDeadline.atMost(settings.timeout());
         try {
             if (permits.getQueueLength() >= WAITING_MAX
@@ -85,15 +98,20 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
+    /** A rate limit can last for a minute, so a 429 is retried until the deadline. */
     private byte[] sendWithRetries(List<String> texts, Deadline deadline)
-            throws InterruptedException {
+            throws InterruptedException, RefusedBatchException {
+        int failedAttempts = 0;
         for (int attempt = 1; ; attempt++) {
-            Duration backoff = FIRST_BACKOFF.multipliedBy(1L << (attempt - 1));
+            Duration backoff = backoff(attempt);
             LynseException failure;
             try {
                 HttpResponse<byte[]> response = send(texts, deadline);
                 int status = response.statusCode();
                 if (status == 200) return response.body();
+                if (status == 400 || status == 413 || status == 422)
+                    throw new RefusedBatchException(status);
+                if (status != 429) failedAttempts++;
                 failure = statusFailure(status);
                 if (status != 408 && status != 429 && status < 500) throw failure;
                 backoff =
@@ -102,6 +120,7 @@ final class Endpoint implements AutoCloseable {
                                         response.headers().firstValue("Retry-After").orElse("0"),
                                         Instant.now()));
             } catch (ExecutionException failed) {
+                failedAttempts++;
                 String type =
                         Objects.requireNonNullElse(failed.getCause(), failed)
                                 .getClass()
@@ -112,9 +131,22 @@ final class Endpoint implements AutoCloseable {
                                         + type
                                         + "). Check LYNSE_EMBEDDINGS_URL.");
             }
-            if (attempt == ATTEMPTS_MAX
+            if (failedAttempts == ATTEMPTS_MAX
                     || backoff.toMillis() >= deadline.remainingMillis()
-                    || !Retries.backOff(backoff)) throw failure;
+                    || !pause(backoff, deadline)) throw failure;
+        }
+    }
+
+    static Duration backoff(int attempt) {
+        Duration doubled = FIRST_BACKOFF.multipliedBy(1L << Math.min(attempt - 1, 20));
+        return doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
+    }
+
+    /** Returns false as soon as the request is cancelled. */
+    private static boolean pause(Duration time, Deadline deadline) throws InterruptedException {
+        var cancelled = new CountDownLatch(1);
+        try (var _ = deadline.control().onCancel(cancelled::countDown)) {
+            return !cancelled.await(time.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -143,12 +175,13 @@ final class Endpoint implements AutoCloseable {
                         HttpResponse.BodyHandlers.limiting(
                                 HttpResponse.BodyHandlers.ofByteArray(),
                                 RESPONSE_BYTES_PER_TEXT * texts.size()));
-        try {
+        CompletableFuture<HttpResponse<byte[]>> awaited = pending.copy();
+        try (var _ = deadline.control().onCancel(() -> awaited.cancel(false))) {
             HttpResponse<byte[]> response =
-                    pending.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+                    awaited.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
             status = String.valueOf(response.statusCode());
             return response;
-        } catch (TimeoutException slow) {
+        } catch (TimeoutException | CancellationException slow) {
             throw failure("timed out. Send fewer texts, or raise LYNSE_EMBEDDINGS_TIMEOUT.");
         } finally {
             pending.cancel(true);
@@ -171,13 +204,6 @@ final class Endpoint implements AutoCloseable {
     private static LynseException statusFailure(int status) {
         String returned = "returned HTTP " + status + ". ";
         return switch (status) {
-            case 400, 413, 422 ->
-                    TextVectors.invalid(
-                            "text",
-                            "the embeddings endpoint "
-                                    + returned
-                                    + "A text may be too long for the model, or the batch too"
-                                    + " large.");
             case 401, 403 -> failure(returned + "Check LYNSE_EMBEDDINGS_API_KEY.");
             case 301, 302, 303, 307, 308 ->
                     failure(returned + "Set LYNSE_EMBEDDINGS_URL to the target of the redirect.");

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Computes the main vectors of requests that have text instead, before they are routed. */
 public final class TextVectors {
@@ -74,17 +75,18 @@ public final class TextVectors {
             Deadline deadline) {
         String field = requiredField(name);
         var picker = new FieldPicker(List.of(field));
+        IntFunction<String> subjects = row -> "fields[" + row + "]." + field;
         var texts = new ArrayList<String>();
         for (int row = 0; row < count; row++) {
             Fields fields = rows.get(row);
             String text =
                     checkedText(
-                            "fields[" + row + "]." + field,
+                            subjects.apply(row),
                             fields == null ? null : picker.pick(fields.encoded(), 0)[0]);
             memory.countHeap((long) Character.BYTES * text.length());
             texts.add(text);
         }
-        return ofCollection(name, texts, Purpose.DOCUMENT, memory, deadline);
+        return ofCollection(name, texts, subjects, Purpose.DOCUMENT, memory, deadline);
     }
 
     /** Embeds the query of a search in the given named field, or in the main vector if null. */
@@ -103,7 +105,9 @@ public final class TextVectors {
             CollectionName name, List<String> texts, RequestMemory memory, Deadline deadline) {
         requiredField(name);
         texts.forEach(text -> checkedText("query_text", text));
-        return ofCollection(name, texts, Purpose.QUERY, memory, deadline);
+        IntFunction<String> subjects =
+                index -> texts.size() == 1 ? "query_text" : "query_texts[" + index + "]";
+        return ofCollection(name, texts, subjects, Purpose.QUERY, memory, deadline);
     }
 
     /** Returns the new vectors of updated rows, or null if the update keeps their text. */
@@ -117,9 +121,15 @@ public final class TextVectors {
         if (field == null || changes.stream().noneMatch(change -> affects(change, field)))
             return null;
         Fields after = Fields.trusted(FieldChange.apply(changes, Fields.EMPTY.encoded()));
-        String text = checkedText("the updated field " + field, after.toMap().get(field));
+        String subject = "the updated field " + field;
+        String text = checkedText(subject, after.toMap().get(field));
         return ofCollection(
-                name, Collections.nCopies(count, text), Purpose.DOCUMENT, memory, deadline);
+                name,
+                Collections.nCopies(count, text),
+                _ -> subject,
+                Purpose.DOCUMENT,
+                memory,
+                deadline);
     }
 
     /** Returns whether a change can alter a top-level string field. */
@@ -149,22 +159,30 @@ public final class TextVectors {
     private Vectors ofCollection(
             CollectionName name,
             List<String> texts,
+            IntFunction<String> subjects,
             Purpose purpose,
             RequestMemory memory,
             Deadline deadline) {
         EmbeddingOptions.requireModel(
                 catalog.properties(name).get(EMBEDDING_MODEL), embedder.model());
         return embed(
-                texts, purpose, catalog.describeCollection(name).dimension(), memory, deadline);
+                texts,
+                subjects,
+                purpose,
+                catalog.describeCollection(name).dimension(),
+                memory,
+                deadline);
     }
 
     /**
      * Embeds texts into the request's memory. The caller must check the model.
      *
+     * @param subjects returns the place of a text in the request, for an error
      * @param requiredDimension the dimension of the vectors, or 0 for any
      */
     public Vectors embed(
             List<String> texts,
+            IntFunction<String> subjects,
             Purpose purpose,
             int requiredDimension,
             RequestMemory memory,
@@ -173,7 +191,13 @@ public final class TextVectors {
         ByteBuffer data = ByteBuffer.allocate(0);
         for (int from = 0; from < texts.size(); from += SLICE_TEXTS) {
             List<String> slice = texts.subList(from, Math.min(texts.size(), from + SLICE_TEXTS));
-            List<float[]> vectors = embedder.embed(slice, purpose, dimension, deadline);
+            List<float[]> vectors;
+            try {
+                vectors = embedder.embed(slice, purpose, dimension, deadline);
+            } catch (LynseException failed) {
+                if (!(failed.getCause() instanceof RefusedTextException refused)) throw failed;
+                throw refused.toError(subjects.apply(from + refused.index()));
+            }
             if (from == 0) {
                 dimension = vectors.getFirst().length;
                 data =

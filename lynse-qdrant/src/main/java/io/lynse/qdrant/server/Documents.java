@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -77,7 +78,12 @@ final class Documents {
         if (recorded != null) EmbeddingOptions.requireModel(recorded, model);
         Vectors vectors =
                 textVectors.embed(
-                        texts, purpose, dimension(schema), call.memory(), call.deadline());
+                        texts,
+                        index -> place(request, index),
+                        purpose,
+                        dimension(schema),
+                        call.memory(),
+                        call.deadline());
         call.memory().countHeap(2L * vectors.data().remaining());
         if (recorded == null && purpose == Purpose.DOCUMENT)
             recordModel.accept(EmbeddingModels.request(schema.name(), model));
@@ -87,6 +93,25 @@ final class Documents {
         return replace(request, _ -> dense(vectors.row(rows.nextInt()))).toBuilder()
                 .setField(collection, schema.name().collection())
                 .build();
+    }
+
+    /** Names the point that has the document with the given number, or else the document. */
+    private static String place(Message request, int document) {
+        FieldDescriptor points = request.getDescriptorForType().findFieldByName("points");
+        if (points != null && points.isRepeated()) {
+            var seen = new AtomicInteger();
+            for (int point = 0; point < request.getRepeatedFieldCount(points); point++) {
+                Message _ =
+                        replace(
+                                (Message) request.getRepeatedField(points, point),
+                                _ -> {
+                                    seen.incrementAndGet();
+                                    return DenseVector.getDefaultInstance();
+                                });
+                if (seen.get() > document) return "points[" + point + "]";
+            }
+        }
+        return "document " + (document + 1) + " of the request";
     }
 
     private @Nullable String recordedModel(CollectionName name) {
