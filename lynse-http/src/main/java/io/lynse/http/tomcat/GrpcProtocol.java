@@ -1,5 +1,7 @@
 package io.lynse.http.tomcat;
 
+import io.lynse.model.Deadline;
+
 import jakarta.servlet.ServletConnection;
 
 import org.apache.coyote.Adapter;
@@ -10,9 +12,17 @@ import org.apache.coyote.http2.Http2Protocol;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
 
-/** HTTP/2 with the limits and timeouts that gRPC clients need. */
+/**
+ * HTTP/2 with the limits and timeouts that gRPC clients need.
+ *
+ * <p>Tomcat keeps an overhead count for each connection, and closes the connection when the count
+ * is above zero. The start of a call and each data frame lower it by 20, so a completed call earns
+ * at least 60. Pings, small frames and cancelled calls raise it. They are normal in gRPC, so a
+ * connection starts with a large credit, and only the smallest frames count.
+ */
 final class GrpcProtocol extends Http2Protocol {
     private static final int CALLS_PER_CONNECTION_MAX = 256;
 
@@ -25,6 +35,26 @@ final class GrpcProtocol extends Http2Protocol {
     /** How long a call may wait for the next bytes, or for the client to accept them. */
     private static final Duration IO_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final int INITIAL_CREDIT = 100_000;
+
+    /** The cost of a reset, a ping, a setting, a priority, a refused stream or an unknown frame. */
+    private static final int CONTROL_FRAME_COST = 10;
+
+    /**
+     * The additional cost of the reset that cancels a running call. Other resets are cheap, because
+     * a client also answers each late frame of a cancelled call with one.
+     */
+    private static final int CANCELLATION_COST = 60;
+
+    /**
+     * Tomcat divides this by the frame's size. The 5-byte prefix of a message costs less than it
+     * earns.
+     */
+    private static final int EMPTY_DATA_COST = 64;
+
+    /** Tomcat divides this by the increment. */
+    private static final int SMALLEST_WINDOW_UPDATE_COST = 16;
+
     GrpcProtocol() {
         setMaxConcurrentStreams(CALLS_PER_CONNECTION_MAX);
         // The unread data of a queued call would block the window of the whole connection.
@@ -35,12 +65,10 @@ final class GrpcProtocol extends Http2Protocol {
         setWriteTimeout(IO_TIMEOUT.toMillis());
         setStreamReadTimeout(IO_TIMEOUT.toMillis());
         setStreamWriteTimeout(IO_TIMEOUT.toMillis());
-        // Pings, small frames and cancelled calls are normal in gRPC. With its defaults, Tomcat
-        // counts them as overhead and closes the connection.
-        setOverheadCountFactor(0);
-        setOverheadResetFactor(0);
-        setOverheadDataThreshold(0);
-        setOverheadWindowUpdateThreshold(0);
+        setOverheadCountFactor(CONTROL_FRAME_COST);
+        setOverheadResetFactor(CONTROL_FRAME_COST);
+        setOverheadDataThreshold(EMPTY_DATA_COST);
+        setOverheadWindowUpdateThreshold(SMALLEST_WINDOW_UPDATE_COST);
         setInitiatePingDisabled(true);
         setAllowSchemeMismatch(true); // A proxy may have terminated TLS.
     }
@@ -48,11 +76,11 @@ final class GrpcProtocol extends Http2Protocol {
     @Override
     public InternalHttpUpgradeHandler getInternalUpgradeHandler(
             SocketWrapperBase<?> socket, Adapter adapter, @Nullable Request upgraded) {
-        return new Connection(this, adapter, upgraded, socket);
+        return new Connection(this, new UnfinishedCalls(adapter), upgraded, socket);
     }
 
     /**
-     * A connection that accepts more streams than it advertises.
+     * A connection that has overhead credit, and accepts more streams than it advertises.
      *
      * <p>Tomcat sends the trailers of a call before it stops counting the stream. A client at the
      * advertised limit starts its next call as soon as it receives those trailers, and Tomcat would
@@ -60,16 +88,25 @@ final class GrpcProtocol extends Http2Protocol {
      */
     private static final class Connection extends Http2AsyncUpgradeHandler {
         private static final int CLOSING_STREAMS_MAX = CALLS_PER_CONNECTION_MAX;
+        private static final int UNFINISHED_CALLS_MAX =
+                CALLS_PER_CONNECTION_MAX + CLOSING_STREAMS_MAX;
+        private static final Duration FREE_PING_INTERVAL = Duration.ofMillis(100);
+
+        private final UnfinishedCalls calls;
+        private volatile int lastStream;
+        private volatile Deadline nextFreePing = Deadline.after(Duration.ZERO);
 
         private final Http2Connection view;
 
         Connection(
                 Http2Protocol protocol,
-                Adapter adapter,
+                UnfinishedCalls calls,
                 @Nullable Request upgraded,
                 SocketWrapperBase<?> socket) {
-            super(protocol, adapter, upgraded, socket);
+            super(protocol, calls, upgraded, socket);
+            this.calls = calls;
             activeRemoteStreamCount.addAndGet(-CLOSING_STREAMS_MAX);
+            addOverhead(-INITIAL_CREDIT);
             view = new Http2Connection(socket, super.getServletConnection());
         }
 
@@ -82,17 +119,68 @@ final class GrpcProtocol extends Http2Protocol {
         @Override
         public void reset(int stream, long errorCode) {
             view.recordReset(stream);
+            if (calls.cancel(stream)) addOverhead(CANCELLATION_COST);
             try {
                 super.reset(stream, errorCode);
             } catch (Exception protocolError) {
-                Connection.<RuntimeException>rethrow(protocolError);
+                rethrow(protocolError);
             }
         }
 
-        /** Tomcat's checked exception is not public, so an override cannot declare it. */
+        /**
+         * The count does not decay with time, so keepalive pings alone would exhaust any credit.
+         */
+        @Override
+        public void pingReceive(byte[] payload, boolean acknowledgement) throws IOException {
+            if (!acknowledgement && nextFreePing.passed()) {
+                nextFreePing = Deadline.after(FREE_PING_INTERVAL);
+                addOverhead(-CONTROL_FRAME_COST);
+            }
+            super.pingReceive(payload, acknowledgement);
+        }
+
+        /**
+         * Refuses a call while too many handlers run. Tomcat stops counting a cancelled call at
+         * once, but the call keeps its buffers until its handler returns. A client that cancels
+         * faster than the handlers return would otherwise fill the heap.
+         */
+        @Override
+        public void headersEnd(int stream, boolean endOfStream) {
+            boolean startsCall = stream > lastStream; // A request can also have trailers.
+            // Tomcat responds with REFUSED_STREAM if its own count is above the limit.
+            int excess =
+                    startsCall && calls.count() >= UNFINISHED_CALLS_MAX ? UNFINISHED_CALLS_MAX : 0;
+            if (startsCall) {
+                lastStream = stream;
+                calls.add(stream);
+            }
+            activeRemoteStreamCount.addAndGet(excess);
+            try {
+                super.headersEnd(stream, endOfStream);
+            } catch (Exception refused) {
+                if (startsCall) calls.remove(stream);
+                rethrow(refused);
+            } finally {
+                int streamCount = activeRemoteStreamCount.addAndGet(-excess);
+                if (excess > 0) setConnectionTimeoutForStreamCount(streamCount);
+            }
+        }
+
+        /** Tomcat's Http2Exception is not public, so an override cannot declare it. */
         @SuppressWarnings("unchecked")
         private static <E extends Exception> void rethrow(Exception failure) throws E {
             throw (E) failure;
+        }
+
+        @Override
+        public void onSwallowedUnknownFrame(int stream, int type, int flags, int bytes)
+                throws IOException {
+            addOverhead(CONTROL_FRAME_COST);
+            super.onSwallowedUnknownFrame(stream, type, flags, bytes);
+        }
+
+        private void addOverhead(int cost) {
+            increaseOverheadCount(null, cost); // Tomcat uses the frame type only in its trace log.
         }
 
         /** The idle timeout starts when the actual count reaches zero. */
