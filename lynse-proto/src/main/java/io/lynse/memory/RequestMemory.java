@@ -11,6 +11,7 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -45,6 +46,8 @@ public final class RequestMemory implements AutoCloseable {
     private final MemoryBudget.@Nullable Share offHeap;
     private final List<Block> blocks = new ArrayList<>(0);
     private int references = 1;
+    private volatile @Nullable Function<MemoryBudget.Share, Runnable> tracker;
+    private volatile List<Runnable> untrack = List.of();
 
     private record Block(ByteBuffer bytes, Arena arena) {}
 
@@ -71,14 +74,22 @@ public final class RequestMemory implements AutoCloseable {
      * close it.
      */
     public RequestMemory sibling() {
-        return heap == null || offHeap == null
-                ? unbounded()
-                : new RequestMemory(heap.budget(), offHeap.budget());
+        if (heap == null || offHeap == null) return unbounded();
+        var sibling = new RequestMemory(heap.budget(), offHeap.budget());
+        Function<MemoryBudget.Share, Runnable> inherited = tracker;
+        if (inherited != null) sibling.trackWith(inherited);
+        return sibling;
     }
 
-    /** Returns the shares that this memory holds in its budgets. */
-    public List<MemoryBudget.Share> shares() {
-        return heap == null || offHeap == null ? List.of() : List.of(heap, offHeap);
+    /**
+     * Counts this memory and its later siblings toward a query. Call it at most once.
+     *
+     * @param tracker registers a share, and returns the action that removes it
+     */
+    public void trackWith(Function<MemoryBudget.Share, Runnable> tracker) {
+        if (heap == null || offHeap == null) return;
+        this.tracker = tracker;
+        untrack = List.of(tracker.apply(heap), tracker.apply(offHeap));
     }
 
     /**
@@ -205,6 +216,7 @@ public final class RequestMemory implements AutoCloseable {
         free.forEach(block -> block.arena.close());
         if (heap != null) heap.close();
         if (offHeap != null) offHeap.close();
+        untrack.forEach(Runnable::run);
     }
 
     /** Releases the request's own reference. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
+import io.lynse.model.QueryControl;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,22 @@ class RequestMemoryTest {
         assertThat(offHeap.usedBytes()).isEqualTo(LARGE);
         memory.close();
         assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero();
+    }
+
+    @Test
+    void aQueryCountsTheMemoryOfItsOpenSiblings() {
+        var query = new QueryControl("key");
+        memory.trackWith(share -> query.track(share)::close);
+        memory.countHeap(1);
+
+        try (RequestMemory step = memory.sibling();
+                RequestMemory nested = step.sibling()) {
+            step.countHeap(10);
+            nested.countHeap(100);
+            assertThat(query.memoryBytes()).isEqualTo(111);
+        }
+
+        assertThat(query.memoryBytes()).isOne();
     }
 
     @Test

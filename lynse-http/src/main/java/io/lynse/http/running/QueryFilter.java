@@ -69,7 +69,7 @@ public final class QueryFilter implements Filter {
             HttpErrors.write(in, out, overQuota);
             return;
         }
-        BodyFilter.memory(in).shares().forEach(query.control()::track);
+        BodyFilter.memory(in).trackWith(share -> query.control().track(share)::close);
         CancelledQueries.attach(in, query.control());
         int status = 500;
         try {
