@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 
 import picocli.CommandLine;
 
@@ -190,14 +191,28 @@ class QueryCancellationIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void aStoppedNodeIsReportedUntilItLeavesTheCoordinators() throws IOException {
+        // Without its HTTP port, the node is still a coordinator, as after a crash.
+        var context = (WebServerApplicationContext) a.server().context();
+        Objects.requireNonNull(context.getWebServer()).stop();
+
+        assertThat(data(b, QUERIES).path("unreachable_nodes"))
+                .extracting(JsonNode::asString)
+                .containsExactly("a");
+        String unknown = QUERIES + "/qry_0000000000000000";
+        assertThat(b.admin().send("DELETE", unknown, Map.of(), new byte[0]).toString())
+                .startsWith("503 ")
+                .contains("NODES_UNREACHABLE");
+
         a.server().close();
 
-        JsonNode list = data(b, QUERIES);
-
-        JsonNode others = b.admin().coordinatorStatus().required("other_coordinators");
-        assertThat(list.path("queries")).isEmpty();
-        assertThat(list.required("unreachable_nodes").toString())
-                .isIn(others.isEmpty() ? List.of("[]", "[\"a\"]") : List.of("[\"a\"]"));
+        eventually().until(() -> data(b, QUERIES).required("unreachable_nodes").isEmpty());
+        eventually()
+                .until(
+                        () ->
+                                b.admin()
+                                        .coordinatorStatus()
+                                        .required("other_coordinators")
+                                        .isEmpty());
     }
 
     /** Waits until node B lists the query and the shards compute, and returns the query's id. */
