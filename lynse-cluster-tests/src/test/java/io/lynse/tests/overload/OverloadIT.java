@@ -24,10 +24,7 @@ class OverloadIT {
         Path directory = Repository.freshDirectory("overload-one-node");
         TrialNode node =
                 TrialNode.of(Node.shard("node", FreePorts.find(1).getFirst(), directory))
-                        .configure(
-                                directory,
-                                "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
-                                        + " -Dlynse.warm-up=false");
+                        .configure(directory);
         try (Node process = node.process()) {
             process.start().awaitReady();
             new TrialData(node).load();

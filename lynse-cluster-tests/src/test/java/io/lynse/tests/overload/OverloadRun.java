@@ -28,8 +28,7 @@ class OverloadRun {
         var nodes = new ArrayList<TrialNode>();
         try {
             for (Node node : cluster.nodes())
-                nodes.add(
-                        TrialNode.of(node).configure(cluster.directory(), "-Dlynse.warm-up=false"));
+                nodes.add(TrialNode.of(node).configure(cluster.directory()));
             for (TrialNode node : nodes) node.process().start();
             for (TrialNode node : nodes) node.process().awaitReady();
             awaitHealthy(nodes.getFirst());

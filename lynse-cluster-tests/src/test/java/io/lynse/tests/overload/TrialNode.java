@@ -22,6 +22,13 @@ record TrialNode(Node process, Map<Port, Integer> ports) {
     static final Duration REQUEST_TIMEOUT =
             Duration.ofSeconds(Long.getLong("lynse.timeout-seconds", 10));
 
+    /**
+     * The production collector, with C1 only: on a small machine, C2 takes the cores for minutes.
+     */
+    private static final String JAVA_OPTIONS =
+            "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dlynse.warm-up=false "
+                    + LynseProcess.FIXED_MEMORY;
+
     /** Chooses the ports of a node that has not been started. */
     static TrialNode of(Node node) {
         List<Integer> free = FreePorts.find(4);
@@ -41,7 +48,7 @@ record TrialNode(Node process, Map<Port, Integer> ports) {
     }
 
     /** Returns this node with its variables, and writes its keys file into the directory. */
-    TrialNode configure(Path directory, String javaOptions) throws IOException {
+    TrialNode configure(Path directory) throws IOException {
         Path keys =
                 Files.writeString(
                         directory.resolve("keys"),
@@ -51,11 +58,7 @@ record TrialNode(Node process, Map<Port, Integer> ports) {
                 process.withVariables(
                         Map.of(
                                 "LYNSE_JAVA_OPTS",
-                                javaOptions
-                                        + " "
-                                        + LynseProcess.FIXED_MEMORY
-                                        + " "
-                                        + System.getProperty("lynse.java-options", ""),
+                                JAVA_OPTIONS + " " + System.getProperty("lynse.java-options", ""),
                                 "LYNSE_API_KEY",
                                 ADMIN_KEY,
                                 "LYNSE_API_KEYS_FILE",
