@@ -1,5 +1,6 @@
 package io.lynse.qdrant.rest;
 
+import io.lynse.compute.TimeSlice;
 import io.lynse.http.codec.JsonTree;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
@@ -21,6 +22,9 @@ final class JsonNode {
     private final Object step; // a key or an index
     private final boolean isStrict;
 
+    /** All nodes of a body share this, so that reading a large body lets other requests run. */
+    private final TimeSlice slice;
+
     private JsonNode(@Nullable Object value, JsonNode parent, Object step) {
         this(value, parent, step, parent.isStrict);
     }
@@ -28,6 +32,7 @@ final class JsonNode {
     private JsonNode(
             @Nullable Object value, @Nullable JsonNode parent, Object step, boolean isStrict) {
         this.isStrict = isStrict;
+        slice = parent == null ? TimeSlice.forBody(System::nanoTime) : parent.slice;
         this.value = value;
         this.parent = parent;
         this.step = step;
@@ -82,6 +87,7 @@ final class JsonNode {
     }
 
     JsonNode get(String key) {
+        slice.pauseIfExpired();
         return new JsonNode(object().get(key), this, key);
     }
 
