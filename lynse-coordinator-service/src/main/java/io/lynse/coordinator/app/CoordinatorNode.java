@@ -68,6 +68,7 @@ import org.springframework.context.annotation.Import;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.UUID;
 
 /**
@@ -287,7 +288,11 @@ public class CoordinatorNode {
                 backend.reads(),
                 backend.maintenance(),
                 new RowExpiry(
-                        backend.catalog(), backend.filters(), settings::rowExpiryTime, registry),
+                        backend.catalog(),
+                        backend.filters(),
+                        settings::rowExpiryTime,
+                        InstantSource.system(),
+                        registry),
                 () -> lease.heldLease().isPresent() && snapshots.isIdle());
     }
 

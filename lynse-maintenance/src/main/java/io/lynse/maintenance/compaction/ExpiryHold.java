@@ -16,9 +16,9 @@ import java.util.Map;
  * so that the rows of a mistaken rule can be restored.
  *
  * <p>The hold is a property of the collection, so it survives restarts and failovers. {@link
- * RowExpiry} stores it before the first deletion, with the time on which the nodes agree. The text
- * is {@code UNTIL AFTER FIELD}, such as {@code 2026-04-02T13:00:00Z PT720H created}, or only {@code
- * UNTIL}.
+ * RowExpiry} stores it before the first deletion. It ends by the time on which the nodes agree. The
+ * text is {@code UNTIL AFTER FIELD}, such as {@code 2026-04-02T13:00:00Z PT720H created}, or only
+ * {@code UNTIL}.
  *
  * @param until when automatic compaction resumes
  * @param rule the rule that has had its hold, or null if that rule was changed or removed
@@ -41,10 +41,23 @@ record ExpiryHold(Instant until, @Nullable ExpiryRule rule) {
         }
     }
 
+    /**
+     * Returns the end of a hold that starts now. After downtime, the agreed time lags and then runs
+     * faster than real time, so a hold that counted from the agreed time alone would be too short.
+     */
+    static Instant newEnd(Instant agreed, Instant local) {
+        return (local.isAfter(agreed) ? local : agreed).plus(DURATION);
+    }
+
     /** Returns the hold that must be stored before a rule deletes rows. */
-    static ExpiryHold beforeDeletion(@Nullable ExpiryHold stored, ExpiryRule rule, Instant now) {
+    static ExpiryHold beforeDeletion(@Nullable ExpiryHold stored, ExpiryRule rule, Instant newEnd) {
         if (stored != null && rule.equals(stored.rule)) return stored;
-        return new ExpiryHold(now.plus(DURATION), rule);
+        return new ExpiryHold(newEnd, rule);
+    }
+
+    /** Shortens a hold that was stored by a node whose clock was ahead. */
+    ExpiryHold endingBy(Instant latest) {
+        return until.isAfter(latest) ? new ExpiryHold(latest, rule) : this;
     }
 
     /**

@@ -28,6 +28,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,6 +61,7 @@ public final class RowExpiry implements CompactionLoop.Step {
     private final CatalogOperations catalog;
     private final FilterOperations filters;
     private final Supplier<Optional<Instant>> clock;
+    private final InstantSource localClock;
     private final Counter deletedRows;
     private final Counter failures;
     private final MultiGauge unscheduledRows;
@@ -75,10 +77,12 @@ public final class RowExpiry implements CompactionLoop.Step {
             CatalogOperations catalog,
             FilterOperations filters,
             Supplier<Optional<Instant>> clock,
+            InstantSource localClock,
             MeterRegistry registry) {
         this.catalog = catalog;
         this.filters = filters;
         this.clock = clock;
+        this.localClock = localClock;
         deletedRows =
                 Counter.builder("lynse.expiry.deleted.rows")
                         .description("Rows deleted because they expired")
@@ -132,18 +136,22 @@ public final class RowExpiry implements CompactionLoop.Step {
         if (stored == null) return;
         Instant now = clock.get().orElse(null);
         if (now == null) return;
-        ExpiryHold remaining = stored.under(rule, now);
+        ExpiryHold remaining = stored.endingBy(newHoldEnd(now)).under(rule, now);
         if (!stored.equals(remaining) && mayWrite.getAsBoolean()) storeHold(name, remaining);
     }
 
     private void requireHold(CollectionName name, ExpiryRule rule, Instant now) {
         ExpiryHold stored = ExpiryHold.of(catalog.properties(name));
-        ExpiryHold needed = ExpiryHold.beforeDeletion(stored, rule, now);
+        ExpiryHold needed = ExpiryHold.beforeDeletion(stored, rule, newHoldEnd(now));
         if (needed.equals(stored)) return;
         storeHold(name, needed);
         event(Level.INFO, name)
                 .addKeyValue("until", needed.until())
                 .log("a new expiry rule deletes rows; automatic compaction is paused");
+    }
+
+    private Instant newHoldEnd(Instant agreed) {
+        return ExpiryHold.newEnd(agreed, localClock.instant());
     }
 
     private void storeHold(CollectionName name, @Nullable ExpiryHold hold) {

@@ -37,6 +37,7 @@ class RowExpiryTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final List<Object> deleteFilters = new ArrayList<>();
     private Optional<Instant> clock = Optional.of(NOW);
+    private Instant localTime = NOW;
     private long expiredRows = 3;
     private long collectionId = 1;
     private boolean leader = true;
@@ -49,6 +50,7 @@ class RowExpiryTest {
                 proxy(CatalogOperations.class),
                 proxy(FilterOperations.class),
                 () -> clock,
+                () -> localTime,
                 registry);
     }
 
@@ -90,6 +92,26 @@ class RowExpiryTest {
         properties.remove("expire_field");
         assertThat(isHeldAfter(Duration.ofDays(3), 0)).isFalse();
         assertThat(properties).isEmpty();
+    }
+
+    @Test
+    void theHoldLastsADayWhileTheAgreedTimeCatchesUpAfterDowntime() {
+        localTime = NOW.plus(Duration.ofDays(3));
+        runRound();
+
+        localTime = localTime.plus(Duration.ofHours(7));
+        assertThat(isHeldAfter(Duration.between(NOW, localTime), 0)).isTrue();
+        assertThat(isHeldAfter(Duration.ofDays(3).plus(ExpiryHold.DURATION), 0)).isFalse();
+    }
+
+    @Test
+    void aHoldFromAClockThatWasAheadEndsADayAfterTheCorrection() {
+        localTime = NOW.plus(Duration.ofDays(3650));
+        runRound();
+
+        localTime = NOW;
+        assertThat(isHeldAfter(Duration.ZERO, 0)).isTrue();
+        assertThat(isHeldAfter(ExpiryHold.DURATION, 0)).isFalse();
     }
 
     @Test

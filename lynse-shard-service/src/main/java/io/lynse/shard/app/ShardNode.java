@@ -66,6 +66,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -259,7 +260,11 @@ public class ShardNode {
                 backend.reads(),
                 backend.maintenance(),
                 new RowExpiry(
-                        backend.catalog(), backend.filters(), settings::rowExpiryTime, registry),
+                        backend.catalog(),
+                        backend.filters(),
+                        settings::rowExpiryTime,
+                        InstantSource.system(),
+                        registry),
                 () ->
                         member.membership().state().persistent().assignment() == null
                                 && snapshots.isIdle());
