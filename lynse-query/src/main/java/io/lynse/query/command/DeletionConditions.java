@@ -24,17 +24,28 @@ public final class DeletionConditions {
                     ScalarFunction.CONTAINS,
                     ScalarFunction.MATCH);
 
+    /** These functions return an empty text for an empty text. */
+    private static final Set<ScalarFunction> NORMALIZATIONS =
+            Set.of(
+                    ScalarFunction.LOWER,
+                    ScalarFunction.UPPER,
+                    ScalarFunction.TRIM,
+                    ScalarFunction.LTRIM,
+                    ScalarFunction.RTRIM);
+
     /** A single wildcard is deliberate. Two wildcards remain of a missing text between them. */
     private static final Pattern ONLY_WILDCARDS = Pattern.compile("\\*{2,}|%{2,}");
 
     private DeletionConditions() {}
 
     /**
-     * Checks the filters of a pipeline that was parsed with the results of its subsearches.
+     * Checks the streams and filters of a pipeline that was parsed with the results of its
+     * subsearches.
      *
      * @throws QueryException INVALID_QUERY if a condition is empty
      */
     public static void requireNonEmpty(Pipeline pipeline) {
+        pipeline.sources().forEach(DeletionConditions::checkPattern);
         for (Stage stage : pipeline.stages()) {
             if (stage instanceof Search(SearchCondition search)) check(search, false);
             if (stage instanceof Where(Expr expression)) check(expression);
@@ -86,6 +97,9 @@ public final class DeletionConditions {
             case Expr.Call(var function, List<Expr> arguments) -> {
                 if (TEXT_TESTS.contains(function) && isEmptyText(arguments.getLast()))
                     throw empty("search text");
+                if (function == ScalarFunction.BETWEEN
+                        && arguments.stream().anyMatch(DeletionConditions::isEmptyText))
+                    throw empty("bound");
                 if (function == ScalarFunction.ILIKE
                         && arguments.getLast() instanceof Expr.Literal(String pattern))
                     checkPattern(pattern);
@@ -105,6 +119,8 @@ public final class DeletionConditions {
     }
 
     private static boolean isEmptyText(Expr expression) {
+        if (expression instanceof Expr.Call(var function, List<Expr> arguments))
+            return NORMALIZATIONS.contains(function) && isEmptyText(arguments.getFirst());
         return expression instanceof Expr.Literal(String text) && text.isEmpty();
     }
 

@@ -184,7 +184,9 @@ class DeleteQueriesTest implements DeletionTarget {
                 "| where contains(user, \"\")",
                 "| where user=\"u2\" OR match(user, \"\")",
                 "| where like(user, \"%%\")",
-                "| where user > \"\""
+                "| where user > \"\"",
+                "| where user BETWEEN \"\" AND \"z\"",
+                "| where contains(lower(user), lower(\"\"))"
             })
     void aStoredPatternOrAnEmptyPartRefusesTheDeletion(String condition) {
         appendSessions();
@@ -219,6 +221,21 @@ class DeleteQueriesTest implements DeletionTarget {
         appendSessions();
 
         assertThat(delete("index=c " + condition + " | delete").events()).isEqualTo(events);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"index=**", "index=\"**\" user=u1", "from c, **"})
+    void anEmptyPartOfAStreamPatternRefusesTheDeletion(String streams) {
+        appendSessions();
+
+        assertThatThrownBy(() -> delete(streams + " | delete"))
+                .isInstanceOfSatisfying(
+                        QueryException.class,
+                        refusal ->
+                                assertThat(refusal.code())
+                                        .isEqualTo(QueryException.Code.INVALID_QUERY));
+        assertThat(deleted).isEmpty();
+        assertThatCode(() -> cluster.run(streams)).doesNotThrowAnyException();
     }
 
     @Test
