@@ -288,7 +288,7 @@ public final class AttachmentSearchService {
                                                         group, TIMEOUTS, context, deadline,
                                                         attempt));
                             });
-            return GroupResponses.of(targets, results, context.allowsPartial())
+            return GroupResponses.of(targets, results, context.allowsPartial(), deadline.control())
                     .recordedIn(context, collection);
         }
     }

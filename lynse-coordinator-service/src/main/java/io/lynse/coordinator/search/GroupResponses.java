@@ -4,6 +4,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.model.QueryControl;
 import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -23,14 +24,18 @@ record GroupResponses<T>(Map<ShardGroupId, T> values, SortedMap<String, String> 
 
     /**
      * Classifies the results of the groups. Only an unavailable group or one that timed out is ever
-     * skipped.
+     * skipped. No group of a cancelled query is skipped, because the cancellation looks like a
+     * timeout.
      *
      * @param results one per group, in the same order
      * @throws LynseException the first error that cannot be skipped, or the first error if no group
      *     responded
      */
     static <T> GroupResponses<T> of(
-            List<ShardGroupId> groups, List<GroupCalls.Result<T>> results, boolean allowsPartial) {
+            List<ShardGroupId> groups,
+            List<GroupCalls.Result<T>> results,
+            boolean allowsPartial,
+            QueryControl query) {
         var values = new LinkedHashMap<ShardGroupId, T>();
         var missing = new TreeMap<String, String>();
         LynseError firstSkipped = null;
@@ -41,7 +46,8 @@ record GroupResponses<T>(Map<ShardGroupId, T> values, SortedMap<String, String> 
                     boolean unavailable =
                             error instanceof LynseError.Unavailable
                                     || error instanceof LynseError.DeadlineExceeded;
-                    if (!allowsPartial || !unavailable) throw new LynseException(error);
+                    if (!allowsPartial || !unavailable || query.isCancelled())
+                        throw new LynseException(error);
                     if (firstSkipped == null) firstSkipped = error;
                     missing.put(groups.get(i).value(), error.message());
                 }

@@ -164,7 +164,7 @@ public final class SearchService {
                                                 groups.read(
                                                         group, timeouts, context, deadline,
                                                         attempt)));
-        return GroupResponses.of(targets, results, context.allowsPartial())
+        return GroupResponses.of(targets, results, context.allowsPartial(), deadline.control())
                 .recordedIn(context, collection)
                 .results();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.coordinator.routing.GroupCalls.Result;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,9 +44,21 @@ class GroupResponsesTest {
     @ParameterizedTest
     @FieldSource("SKIPPED")
     void skipsAGroupThatDoesNotRespond(LynseError error) {
-        var responses = GroupResponses.of(GROUPS, List.of(HITS, new Result.Failed<>(error)), true);
+        var responses =
+                GroupResponses.of(
+                        GROUPS, List.of(HITS, new Result.Failed<>(error)), true, QueryControl.NONE);
         assertThat(responses.results()).containsExactly("hits");
         assertThat(responses.missing()).isEqualTo(Map.of("sg1", error.message()));
+    }
+
+    @ParameterizedTest
+    @FieldSource("SKIPPED")
+    void aCancelledQueryHasNoPartialResult(LynseError error) {
+        var query = new QueryControl();
+        query.cancel(error);
+        List<Result<String>> results = List.of(HITS, new Result.Failed<>(error));
+        assertThatThrownBy(() -> GroupResponses.of(GROUPS, results, true, query))
+                .isInstanceOf(LynseException.class);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -56,7 +69,8 @@ class GroupResponsesTest {
                                 GroupResponses.of(
                                         GROUPS,
                                         List.of(first, new Result.Failed<>(second)),
-                                        allowsPartial))
+                                        allowsPartial,
+                                        QueryControl.NONE))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed -> assertThat(failed.error()).isEqualTo(second));

@@ -118,8 +118,11 @@ public final class QueryGate {
             LynseError reason = running.control().reason();
             if (reason == null) throw failure;
             // The failure says what has already changed.
-            throw CancelledQueries.errorFor(
-                    new LynseError.DeadlineExceeded(reason.message() + " " + failure.getMessage()));
+            HttpRejection cancelled = CancelledQueries.errorFor(reason);
+            throw new HttpRejection(
+                    cancelled.status(),
+                    cancelled.code(),
+                    cancelled.reason() + " " + failure.getMessage());
         }
     }
 

@@ -1,8 +1,12 @@
 package io.lynse.http.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.error.LynseError;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.http.running.TestQueries;
+import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
@@ -12,8 +16,28 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 class QueryGateTest {
+    @Test
+    void aDeletionThatLosesItsMemoryIsRetryableAndReportsItsProgress() {
+        var gate = new QueryGate(4, Duration.ofMinutes(5), new SimpleMeterRegistry());
+        Function<Deadline, String> deletion =
+                deadline -> {
+                    deadline.control().cancel(new LynseError.Overloaded("yielded", Duration.ZERO));
+                    throw new QueryException(
+                            QueryException.Code.TOO_MANY_REQUESTS, "7 deleted", null);
+                };
+
+        assertThatThrownBy(() -> TestQueries.runAs("key", () -> gate.runWrite(deletion)))
+                .isInstanceOfSatisfying(
+                        HttpRejection.class,
+                        rejection -> {
+                            assertThat(rejection.status()).isEqualTo(429);
+                            assertThat(rejection.reason()).contains("7 deleted");
+                        });
+    }
+
     @Test
     void aBurstWaitsInABoundedQueueAndLeavesPermitsForOtherQueries() throws Exception {
         var gate = new QueryGate(4, Duration.ofMinutes(5), new SimpleMeterRegistry());
