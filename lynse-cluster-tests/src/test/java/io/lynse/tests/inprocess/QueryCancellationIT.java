@@ -11,6 +11,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.qdrant.rest.RestRoute;
 import io.lynse.qdrant.rest.RestRoutes;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.access.QdrantChannel;
 import io.micrometer.core.instrument.Gauge;
@@ -355,17 +356,17 @@ class QueryCancellationIT {
         return output.toString();
     }
 
-    private void storeEvents() throws IOException {
+    private void storeEvents() {
         String events =
                 join(
                         ROWS,
                         i ->
                                 "{\"index\": \"app\", \"host\": \"h%d\", \"event\": \"%s\"}"
                                         .formatted(i, LONG_TEXT));
-        a.admin().postJson("/api/v1/ingest", "[" + events + "]").orFail("ingest");
+        write(a.admin(), "POST", "/api/v1/ingest", "[" + events + "]");
     }
 
-    private void storeRows() throws IOException {
+    private void storeRows() {
         a.admin().callWithRetry("/create_database", Map.of("database_name", "shop"));
         a.admin()
                 .callWithRetry(
@@ -380,24 +381,38 @@ class QueryCancellationIT {
                                 join(ROWS, String::valueOf),
                                 join(ROWS, "[1, %d]"::formatted),
                                 join(ROWS, _ -> "{\"text\": \"" + LONG_TEXT + "\"}"));
-        a.admin().postJson("/add", rows).orFail("add");
+        write(a.admin(), "POST", "/upsert", rows);
     }
 
-    private void storePoints() throws IOException {
+    private void storePoints() {
         Api qdrant = Api.at(a.restPort()).withKey(ADMIN).withTimeout(Server.TIMEOUT);
-        put(qdrant, "/collections/points", "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}");
+        write(
+                qdrant,
+                "PUT",
+                "/collections/points",
+                "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}");
         String points =
                 join(
                         ROWS,
                         i ->
                                 "{\"id\": %d, \"vector\": [1, 0], \"payload\": {\"text\": \"%s\"}}"
                                         .formatted(i, LONG_TEXT));
-        put(qdrant, "/collections/points/points?wait=true", "{\"points\": [" + points + "]}");
+        write(
+                qdrant,
+                "PUT",
+                "/collections/points/points?wait=true",
+                "{\"points\": [" + points + "]}");
     }
 
-    private static void put(Api api, String path, String json) throws IOException {
-        api.send("PUT", path, Map.of("Content-Type", "application/json"), json.getBytes(UTF_8))
-                .orFail(path);
+    /** Retries while the new cluster is unavailable. A retried creation can return 409. */
+    private static void write(Api api, String method, String path, String json) {
+        Map<String, String> headers = Map.of("Content-Type", "application/json");
+        ApiResponse response =
+                eventually()
+                        .until(
+                                () -> api.send(method, path, headers, json.getBytes(UTF_8)),
+                                sent -> sent.status() != 503);
+        assertThat(response.status()).as("%s: %s", path, response).isIn(200, 409);
     }
 
     private static String join(int count, IntFunction<String> element) {
