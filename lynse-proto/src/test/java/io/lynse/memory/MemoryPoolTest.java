@@ -73,13 +73,13 @@ class MemoryPoolTest {
         MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
 
         assertThat(build.tryReserve(100 * MIB)).isTrue();
-        assertThat(cache.account.usedBytes()).isEqualTo(28 * MIB);
-        assertThat(cache.account.capacity()).isEqualTo(28 * MIB);
+        assertThat(cache.account.usedBytes()).isEqualTo(31 * MIB);
+        assertThat(cache.account.capacity()).isEqualTo(31 * MIB);
         assertThat(indexes.account.usedBytes()).isEqualTo(64 * MIB);
 
         assertThat(pool.open(MemoryUse.SHARD_QUERIES).tryReserve(60 * MIB)).isTrue();
         assertThat(cache.account.usedBytes()).isZero();
-        assertThat(indexes.account.usedBytes()).isEqualTo(32 * MIB);
+        assertThat(indexes.account.usedBytes()).isEqualTo(35 * MIB);
         assertThat(build.usedBytes()).isEqualTo(100 * MIB);
     }
 
