@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Sends expensive requests to one node, each on its own connection. It speaks HTTP on a plain
@@ -80,10 +81,12 @@ final class ExpensiveClient {
     }
 
     private Outcome sendOnSocket(Request request, Duration wait) throws IOException {
+        var expired = new AtomicBoolean();
         try (var socket = new Socket()) {
             Future<?> closing =
                     timer.schedule(
                             () -> {
+                                expired.set(true);
                                 socket.close();
                                 return socket;
                             },
@@ -102,9 +105,7 @@ final class ExpensiveClient {
                 failure = failed.toString();
             }
             closing.cancel(false);
-            // A socket also closes itself if it cannot connect.
-            if (socket.isConnected() && socket.isClosed())
-                return new Outcome(Type.DISCONNECTED, "");
+            if (expired.get()) return new Outcome(Type.DISCONNECTED, "");
             return outcome(request, response.toString(UTF_8), failure);
         }
     }

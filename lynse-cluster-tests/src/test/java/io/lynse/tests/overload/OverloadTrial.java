@@ -61,6 +61,8 @@ final class OverloadTrial {
         System.out.println(settings + "; to repeat it, pass -Dlynse.seed=" + settings.seed());
         Map<String, Long> epochs = primaryEpochs();
         try {
+            // The first request of each kind loads classes, which takes seconds on a small machine.
+            nodes.forEach(small::runRound);
             runClients();
             checkNodes();
             if (nodes.stream().allMatch(node -> node.process().isAlive())) {

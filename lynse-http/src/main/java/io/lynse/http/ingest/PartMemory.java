@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
  * Not thread-safe.
  */
 final class PartMemory {
-    private static final int BLOCK_BYTES_MAX = 16 << 20;
+    private static final int BLOCK_BYTES_MAX = 8 << 20;
 
     /** A request below this size has one block for each part, and these are mostly on the heap. */
     private static final int SHARING_BYTES_MIN = 8 << 20;

@@ -18,6 +18,6 @@ class PartMemoryTest {
         for (int i = 0; i < 40; i++) parts.add(memory.allocate(1 << 20).putInt(0, i));
 
         for (int i = 0; i < parts.size(); i++) assertThat(parts.get(i).getInt(0)).isEqualTo(i);
-        assertThat(parts.stream().map(ByteBuffer::array).distinct().count()).isLessThan(15);
+        assertThat(parts.stream().map(ByteBuffer::array).distinct().count()).isLessThan(20);
     }
 }
