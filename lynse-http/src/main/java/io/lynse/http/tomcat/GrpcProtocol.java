@@ -1,5 +1,6 @@
 package io.lynse.http.tomcat;
 
+import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 
 import jakarta.servlet.ServletConnection;
@@ -55,7 +56,15 @@ final class GrpcProtocol extends Http2Protocol {
     /** Tomcat divides this by the increment. */
     private static final int SMALLEST_WINDOW_UPDATE_COST = 16;
 
-    GrpcProtocol() {
+    private final MemoryBudget buffers;
+
+    /**
+     * Creates the protocol.
+     *
+     * @param buffers limits the buffers of the calls of all connections
+     */
+    GrpcProtocol(MemoryBudget buffers) {
+        this.buffers = buffers;
         setMaxConcurrentStreams(CALLS_PER_CONNECTION_MAX);
         // The unread data of a queued call would block the window of the whole connection.
         setMaxConcurrentStreamExecution(CALLS_PER_CONNECTION_MAX);
@@ -76,7 +85,8 @@ final class GrpcProtocol extends Http2Protocol {
     @Override
     public InternalHttpUpgradeHandler getInternalUpgradeHandler(
             SocketWrapperBase<?> socket, Adapter adapter, @Nullable Request upgraded) {
-        return new Connection(this, new UnfinishedCalls(adapter), upgraded, socket);
+        return new Connection(
+                this, new UnfinishedCalls(adapter, buffers, 2L * WINDOW_BYTES), upgraded, socket);
     }
 
     /**
@@ -140,20 +150,19 @@ final class GrpcProtocol extends Http2Protocol {
         }
 
         /**
-         * Refuses a call while too many handlers run. Tomcat stops counting a cancelled call at
-         * once, but the call keeps its buffers until its handler returns. A client that cancels
-         * faster than the handlers return would otherwise fill the heap.
+         * Refuses a call while too many handlers run, or their buffers fill the budget. Tomcat
+         * stops counting a cancelled call at once, but the call keeps its buffers until its handler
+         * returns. A client that cancels faster than the handlers return would otherwise fill the
+         * heap.
          */
         @Override
         public void headersEnd(int stream, boolean endOfStream) {
             boolean startsCall = stream > lastStream; // A request can also have trailers.
             // Tomcat responds with REFUSED_STREAM if its own count is above the limit.
-            int excess =
-                    startsCall && calls.count() >= UNFINISHED_CALLS_MAX ? UNFINISHED_CALLS_MAX : 0;
-            if (startsCall) {
-                lastStream = stream;
-                calls.add(stream);
-            }
+            boolean refuses =
+                    startsCall && (calls.count() >= UNFINISHED_CALLS_MAX || !calls.tryAdd(stream));
+            int excess = refuses ? UNFINISHED_CALLS_MAX : 0;
+            if (startsCall) lastStream = stream;
             activeRemoteStreamCount.addAndGet(excess);
             try {
                 super.headersEnd(stream, endOfStream);
@@ -164,6 +173,12 @@ final class GrpcProtocol extends Http2Protocol {
                 int streamCount = activeRemoteStreamCount.addAndGet(-excess);
                 if (excess > 0) setConnectionTimeoutForStreamCount(streamCount);
             }
+        }
+
+        @Override
+        public void destroy() {
+            calls.clear();
+            super.destroy();
         }
 
         /** Tomcat's Http2Exception is not public, so an override cannot declare it. */

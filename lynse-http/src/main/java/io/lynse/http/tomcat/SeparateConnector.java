@@ -1,6 +1,9 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.http.routetable.SeparatePort;
+import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.tls.Tls;
 
 import org.apache.catalina.LifecycleException;
@@ -19,6 +22,10 @@ import java.util.function.Consumer;
  * the HTTP port.
  */
 public final class SeparateConnector extends Connector {
+    /** All gRPC ports of the process share this budget. */
+    private static final MemoryBudget GRPC_BUFFERS =
+            new MemoryBudget("of gRPC", MemoryPool.ofThisProcess().open(MemoryUse.GRPC_CALLS));
+
     private final SeparatePort served;
     private final String flag;
     private @Nullable Consumer<String> bindFailureHandler;
@@ -50,7 +57,7 @@ public final class SeparateConnector extends Connector {
      */
     public static SeparateConnector grpc(SeparatePort served, int port, String flag, Tls tls) {
         var connector = new SeparateConnector(new Http11NioProtocol(), served, port, flag, tls);
-        connector.addUpgradeProtocol(new GrpcProtocol());
+        connector.addUpgradeProtocol(new GrpcProtocol(GRPC_BUFFERS));
         return connector;
     }
 

@@ -1,6 +1,7 @@
 package io.lynse.http.tomcat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Int32Value;
@@ -17,6 +18,7 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.lynse.http.grpc.GrpcResponses;
+import io.lynse.memory.MemoryBudget;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -77,7 +79,8 @@ class GrpcProtocolIT {
     /** HPACK for POST, http, the path / and the authority x. */
     private static final byte[] REQUEST_HEADERS = HexFormat.of().parseHex("838684010178");
 
-    private final GrpcProtocol protocol = new GrpcProtocol();
+    private final MemoryBudget buffers = new MemoryBudget("of the test", 1L << 30);
+    private final GrpcProtocol protocol = new GrpcProtocol(buffers);
     private final EchoServlet servlet = new EchoServlet();
     private final Tomcat tomcat = new Tomcat();
     @TempDir private Path directory;
@@ -102,6 +105,25 @@ class GrpcProtocolIT {
         for (int i = 0; i < responses.size(); i++) {
             assertThat(responses.get(i).get().getValue()).isEqualTo(i);
         }
+    }
+
+    @Test
+    void refusesCallsWhileTheirBuffersFillTheBudgetAndThenRecovers() throws Exception {
+        connect();
+        await().atMost(TIMEOUT).until(() -> buffers.usedBytes() == 0);
+        try (MemoryBudget.Share otherConnections = buffers.share()) {
+            otherConnections.grow(buffers.bytesMax() - 300_000);
+            Future<Int32Value> blocked = echo(BLOCKS);
+            await().atMost(TIMEOUT).until(() -> buffers.usedBytes() > otherConnections.bytes());
+
+            Throwable refused = catchThrowable(echo(1)::get);
+
+            assertThat(Status.fromThrowable(refused).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            servlet.release.complete(true);
+            assertThat(blocked.get().getValue()).isEqualTo(BLOCKS);
+        }
+        assertThat(echo(2).get().getValue()).isEqualTo(2);
+        await().atMost(TIMEOUT).until(() -> buffers.usedBytes() == 0);
     }
 
     @Test
