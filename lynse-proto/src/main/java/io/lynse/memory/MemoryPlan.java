@@ -73,6 +73,7 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             case READ_REQUESTS -> new Allowance(0, heap / 32, heap / 4);
             case LONG_URLS -> new Allowance(0, Math.min(heap / 128, MIB), heap / 8);
             case GRPC_CALLS -> new Allowance(0, heap / 64, heap / 4);
+            case QUERY_PARSING -> new Allowance(0, heap / 256, heap / 32);
             case COORDINATOR_QUERIES, SHARD_QUERIES -> new Allowance(0, heap / 32, heap / 8);
             case VECTOR_MEMTABLES -> memtables(memtableBytesMax() / memtableHeapWeight());
             case LOG_MEMTABLES -> memtables(Math.clamp(heap / 8, 8 * MIB, 256 * MIB));

@@ -73,13 +73,13 @@ class MemoryPoolTest {
         MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
 
         assertThat(build.tryReserve(100 * MIB)).isTrue();
-        assertThat(cache.account.usedBytes()).isEqualTo(31 * MIB);
-        assertThat(cache.account.capacity()).isEqualTo(31 * MIB);
+        assertThat(cache.account.usedBytes()).isEqualTo(21 * MIB);
+        assertThat(cache.account.capacity()).isEqualTo(21 * MIB);
         assertThat(indexes.account.usedBytes()).isEqualTo(64 * MIB);
 
         assertThat(pool.open(MemoryUse.SHARD_QUERIES).tryReserve(60 * MIB)).isTrue();
         assertThat(cache.account.usedBytes()).isZero();
-        assertThat(indexes.account.usedBytes()).isEqualTo(35 * MIB);
+        assertThat(indexes.account.usedBytes()).isEqualTo(25 * MIB);
         assertThat(build.usedBytes()).isEqualTo(100 * MIB);
     }
 
@@ -87,12 +87,12 @@ class MemoryPoolTest {
     void aReservationThatCannotFitEvictsNothing() {
         var cache = new Evictable(MemoryUse.RESULT_CACHE);
         MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
-        build.add(128 * MIB);
+        build.add(118 * MIB);
 
         assertThat(pool.open(MemoryUse.READ_REQUESTS).tryReserve(100 * MIB)).isFalse();
 
         assertThat(cache.account.usedBytes()).isEqualTo(64 * MIB);
-        assertThat(build.usedBytes()).isEqualTo(128 * MIB);
+        assertThat(build.usedBytes()).isEqualTo(118 * MIB);
     }
 
     @Test
@@ -103,7 +103,7 @@ class MemoryPoolTest {
         graphs.add(80 * MIB);
         reads.add(50 * MIB);
 
-        build.add(128 * MIB);
+        build.add(118 * MIB);
         assertThat(build.awaitsRelease()).isTrue();
         assertThat(reads.tryReserve(MIB)).isFalse();
 
@@ -135,7 +135,7 @@ class MemoryPoolTest {
                         new MemoryBudget("", pool.open(MemoryUse.COORDINATOR_QUERIES)),
                         new MemoryBudget("", pool.open(MemoryUse.SHARD_QUERIES)));
         MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
-        build.add(128 * MIB);
+        build.add(118 * MIB);
         retained.add(build);
 
         for (MemoryBudget budget : budgets) growUntilRefused(budget, 32);

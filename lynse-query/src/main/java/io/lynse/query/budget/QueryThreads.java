@@ -2,6 +2,8 @@ package io.lynse.query.budget;
 
 import io.lynse.error.LynseError;
 import io.lynse.memory.MemoryBudget;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
  *
  * <p>Virtual threads are not time-sliced, so a query that computed on one would block health checks
  * and writes. Each running request has a thread of its own here, so it can pause in the middle of a
- * row. The {@link CoreScheduler} lets one thread per core compute.
+ * row. The {@link CoreLeases} lets one thread per core compute.
  */
 public final class QueryThreads {
     /** The admission of queries and shard requests normally keeps the number far below this. */
@@ -38,10 +40,12 @@ public final class QueryThreads {
     private static final Duration PARSE_TIMEOUT = Duration.ofSeconds(20);
 
     /** Covers the regular expressions of texts that are parsed outside a running query. */
-    private static final MemoryBudget PARSE_MEMORY = new MemoryBudget("of log queries", 16 << 20);
+    private static final MemoryBudget PARSE_MEMORY =
+            new MemoryBudget(
+                    "of log queries", MemoryPool.ofThisProcess().open(MemoryUse.QUERY_PARSING));
 
-    static final CoreScheduler SCHEDULER =
-            new CoreScheduler(Runtime.getRuntime().availableProcessors(), System::nanoTime);
+    static final CoreLeases SCHEDULER =
+            new CoreLeases(Runtime.getRuntime().availableProcessors(), System::nanoTime);
 
     private static final AtomicInteger THREAD_NUMBERS = new AtomicInteger();
     private static final AtomicInteger BUSY_THREADS = new AtomicInteger();
@@ -70,7 +74,7 @@ public final class QueryThreads {
     public static <T> T call(QueryBudget budget, Supplier<T> part) {
         QueryWork outer = QueryWork.current();
         if (outer != null) return new QueryWork(budget, outer.ticket()).run(part);
-        CoreScheduler.Ticket ticket = SCHEDULER.newQuery(budget.deadline().control());
+        CoreLeases.Ticket ticket = SCHEDULER.newQuery(budget.deadline().control());
         CompletableFuture<T> result = start(budget, ticket, part);
         if (result == null) throw exhausted();
         return await(result, budget);
@@ -97,7 +101,7 @@ public final class QueryThreads {
      */
     public static boolean tryFork(boolean waitsForCore, Runnable task) {
         QueryWork work = QueryWork.required();
-        CoreScheduler.Ticket ticket = work.ticket().sibling();
+        CoreLeases.Ticket ticket = work.ticket().sibling();
         if (BUSY_THREADS.get() >= THREADS_FOR_FORKS_MAX) return false;
         if (!SCHEDULER.tryAcquire(ticket) && !waitsForCore) return false;
         return start(work.budget(), ticket, withoutResult(task)) != null;
@@ -130,7 +134,7 @@ public final class QueryThreads {
 
     /** Returns null if all threads are busy. */
     private static <T> @Nullable CompletableFuture<T> start(
-            QueryBudget budget, CoreScheduler.Ticket ticket, Supplier<T> part) {
+            QueryBudget budget, CoreLeases.Ticket ticket, Supplier<T> part) {
         var result = new CompletableFuture<T>();
         try {
             POOL.execute(
@@ -149,7 +153,7 @@ public final class QueryThreads {
     }
 
     private static <T> T runAndRelease(
-            QueryBudget budget, CoreScheduler.Ticket ticket, Supplier<T> part) {
+            QueryBudget budget, CoreLeases.Ticket ticket, Supplier<T> part) {
         BUSY_THREADS.incrementAndGet();
         try {
             return new QueryWork(budget, ticket).run(part);

@@ -46,7 +46,7 @@ public final class QueryWork {
     }
 
     private final QueryBudget budget;
-    private final CoreScheduler.Ticket ticket;
+    private final CoreLeases.Ticket ticket;
     private @Nullable Scan scan;
     private long stepsLeft = CHECKPOINT_STEPS;
     private long allocatedBytes;
@@ -61,7 +61,7 @@ public final class QueryWork {
     private long chunkBytes;
     private int refusedPauses;
 
-    QueryWork(QueryBudget budget, CoreScheduler.Ticket ticket) {
+    QueryWork(QueryBudget budget, CoreLeases.Ticket ticket) {
         this.budget = budget;
         this.ticket = ticket;
     }
@@ -80,7 +80,7 @@ public final class QueryWork {
         return budget;
     }
 
-    CoreScheduler.Ticket ticket() {
+    CoreLeases.Ticket ticket() {
         return ticket;
     }
 

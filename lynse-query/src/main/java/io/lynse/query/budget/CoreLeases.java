@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
  * without a checkpoint, a waiting thread takes its core. A slow client or a missing checkpoint
  * therefore delays other queries only briefly.
  */
-final class CoreScheduler {
+final class CoreLeases {
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -72,7 +72,7 @@ final class CoreScheduler {
     /** The free cores, or the negated number of waiting threads. */
     private volatile int balance;
 
-    CoreScheduler(int cores, LongSupplier nanoClock) {
+    CoreLeases(int cores, LongSupplier nanoClock) {
         this.cores = cores;
         this.nanoClock = nanoClock;
         balance = cores;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.QueryControl;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.budget.CoreScheduler.Ticket;
+import io.lynse.query.budget.CoreLeases.Ticket;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 @Timeout(60)
-class CoreSchedulerTest {
+class CoreLeasesTest {
     private final AtomicLong clock = new AtomicLong();
-    private final CoreScheduler scheduler = new CoreScheduler(1, clock::get);
+    private final CoreLeases scheduler = new CoreLeases(1, clock::get);
     private final List<String> order = new CopyOnWriteArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
@@ -31,7 +31,7 @@ class CoreSchedulerTest {
 
     private Ticket afterSlices(int count) {
         Ticket ticket = running();
-        clock.addAndGet(count * CoreScheduler.SLICE_NANOS);
+        clock.addAndGet(count * CoreLeases.SLICE_NANOS);
         scheduler.release(ticket);
         return ticket;
     }
@@ -80,7 +80,7 @@ class CoreSchedulerTest {
     @Test
     void aThreadMustYieldAfterItsSliceOnlyIfAnotherWaits() throws InterruptedException {
         Ticket holder = running();
-        clock.addAndGet(CoreScheduler.SLICE_NANOS);
+        clock.addAndGet(CoreLeases.SLICE_NANOS);
         assertThat(scheduler.renew(holder)).isTrue();
 
         enqueue("other", scheduler.newQuery(QueryControl.NONE));
@@ -95,7 +95,7 @@ class CoreSchedulerTest {
         Ticket blocked = running();
         enqueue("other", scheduler.newQuery(QueryControl.NONE));
 
-        clock.addAndGet(CoreScheduler.LEASE_NANOS + 1);
+        clock.addAndGet(CoreLeases.LEASE_NANOS + 1);
 
         assertThat(finishedOrder()).containsExactly("other");
         assertThat(blocked.hasCore()).isFalse();
