@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** One run against nodes that are ready: the expensive key, the second key and the checks. */
 final class OverloadTrial {
     private static final Duration BUSY_PAUSE = Duration.ofMillis(250);
-    private static final int BUSY_ATTEMPTS_MAX = 12;
+    private static final Duration BUSY_RETRY_TIME = Duration.ofSeconds(3);
     private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
     private static final int FAILURES_MAX = 30;
     private static final long DISK_BYTES_PER_NODE_MAX = 3L << 30;
@@ -143,7 +143,8 @@ final class OverloadTrial {
             if (index >= settings.requests()) return;
             Numbered next = sequence.get(settings.firstRequest() + index);
             // Without retries, refusals would use up the requests of a short run.
-            for (int attempt = 0; attempt < BUSY_ATTEMPTS_MAX && !aborted; attempt++) {
+            Deadline retries = Deadline.after(BUSY_RETRY_TIME);
+            while (!aborted && !retries.passed()) {
                 report.start(next, node);
                 Outcome outcome = client.send(next.request(), next.disconnectAfter());
                 report.finish(next, outcome);
