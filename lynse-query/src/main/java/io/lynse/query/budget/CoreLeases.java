@@ -41,6 +41,7 @@ final class CoreLeases {
 
         private Thread thread = Thread.currentThread();
         private volatile boolean hasCore;
+        private volatile boolean isWaiting;
         private volatile long grantedAtNanos;
         private volatile long renewedAtNanos;
 
@@ -52,6 +53,11 @@ final class CoreLeases {
         /** Returns a ticket for another thread of the same query. */
         Ticket sibling() {
             return new Ticket(queryNumber, account);
+        }
+
+        /** Returns the time for which the query has held cores. */
+        long queryNanos() {
+            return account.cpuNanos();
         }
 
         boolean hasCore() {
@@ -100,7 +106,8 @@ final class CoreLeases {
     }
 
     /**
-     * Gives up the ticket's core if it has one, and waits until it gets a core.
+     * Gives up the ticket's core if it has one, and waits until it gets a core. The lease can
+     * expire before the thread wakes up. The thread then runs until its next checkpoint.
      *
      * @param checkRunning is called during the wait, and throws to end it
      */
@@ -108,13 +115,14 @@ final class CoreLeases {
         synchronized (this) {
             ticket.thread = Thread.currentThread();
             revoke(ticket);
+            ticket.isWaiting = true;
             waiting.add(ticket);
             dispatch();
         }
         try {
-            while (!ticket.hasCore) {
+            while (ticket.isWaiting) {
                 LockSupport.parkNanos(this, LEASE_NANOS);
-                if (ticket.hasCore) return;
+                if (!ticket.isWaiting) return;
                 checkRunning.run();
                 dispatch();
             }
@@ -128,7 +136,7 @@ final class CoreLeases {
     boolean renew(Ticket ticket) {
         if (!ticket.hasCore) return tryAcquire(ticket);
         long now = nanoClock.getAsLong();
-        ticket.account.addCpuNanos(now - ticket.renewedAtNanos);
+        charge(ticket, now);
         ticket.renewedAtNanos = now;
         return balance >= 0 || now - ticket.grantedAtNanos < SLICE_NANOS;
     }
@@ -162,12 +170,21 @@ final class CoreLeases {
         ticket.grantedAtNanos = now;
         ticket.renewedAtNanos = now;
         ticket.hasCore = true;
+        ticket.isWaiting = false;
     }
 
     private boolean revoke(Ticket ticket) {
         if (!running.remove(ticket)) return false;
         ticket.hasCore = false;
-        ticket.account.addCpuNanos(nanoClock.getAsLong() - ticket.renewedAtNanos);
+        charge(ticket, nanoClock.getAsLong());
         return true;
+    }
+
+    /**
+     * Charges the time since the last checkpoint, up to one slice. A longer gap is usually a
+     * garbage collection or a busy machine, which must not make a short query look expensive.
+     */
+    private static void charge(Ticket ticket, long nowNanos) {
+        ticket.account.addCpuNanos(Math.min(nowNanos - ticket.renewedAtNanos, SLICE_NANOS));
     }
 }

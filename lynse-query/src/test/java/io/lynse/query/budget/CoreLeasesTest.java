@@ -31,7 +31,10 @@ class CoreLeasesTest {
 
     private Ticket afterSlices(int count) {
         Ticket ticket = running();
-        clock.addAndGet(count * CoreLeases.SLICE_NANOS);
+        for (int slice = 0; slice < count; slice++) {
+            clock.addAndGet(CoreLeases.SLICE_NANOS);
+            scheduler.renew(ticket);
+        }
         scheduler.release(ticket);
         return ticket;
     }
@@ -63,6 +66,42 @@ class CoreLeasesTest {
         scheduler.release(holder);
 
         assertThat(finishedOrder()).containsExactly("q3", "q2", "q1", "q0");
+    }
+
+    @Test
+    void aLongPauseOfTheProcessDoesNotMakeAShortQueryExpensive() throws InterruptedException {
+        Ticket paused = running();
+        clock.addAndGet(300 * CoreLeases.SLICE_NANOS);
+        scheduler.release(paused);
+        Ticket expensive = afterSlices(3);
+        Ticket holder = running();
+        enqueue("expensive", expensive);
+        enqueue("paused", paused);
+
+        scheduler.release(holder);
+
+        assertThat(finishedOrder()).containsExactly("paused", "expensive");
+    }
+
+    @Test
+    void aThreadWhoseLeaseExpiresBeforeItWakesUpStillRuns() {
+        Ticket holder = running();
+        Ticket late = scheduler.newQuery(QueryControl.NONE);
+        var checks = new AtomicLong();
+
+        scheduler.acquire(
+                late,
+                () -> {
+                    assertThat(checks.incrementAndGet()).as("checks while waiting").isOne();
+                    scheduler.release(holder);
+                    clock.addAndGet(2 * CoreLeases.LEASE_NANOS);
+                    Ticket next = scheduler.newQuery(QueryControl.NONE);
+                    scheduler.acquire(next, () -> {});
+                    scheduler.release(next);
+                });
+
+        assertThat(checks).hasValue(1);
+        assertThat(scheduler.renew(late)).isTrue();
     }
 
     @Test
