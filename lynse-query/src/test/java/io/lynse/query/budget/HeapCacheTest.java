@@ -23,7 +23,7 @@ class HeapCacheTest {
         MemoryAccount build = pool.open(MemoryUse.GRAPH_BUILDS);
         MemoryAccount queries = pool.open(MemoryUse.SHARD_QUERIES);
 
-        assertThat(build.tryReserve(128 * MIB) && queries.tryReserve(40 * MIB)).isTrue();
+        assertThat(build.tryReserve(118 * MIB) && queries.tryReserve(40 * MIB)).isTrue();
         assertThat(keys(cache)).containsExactly(4, 5);
 
         cache.put(6, "", 10 * MIB);
@@ -32,7 +32,7 @@ class HeapCacheTest {
         queries.release(40 * MIB);
         cache.put(7, "", 10 * MIB);
         assertThat(keys(cache)).containsExactly(5, 6, 7);
-        assertThat(build.usedBytes()).isEqualTo(128 * MIB);
+        assertThat(build.usedBytes()).isEqualTo(118 * MIB);
     }
 
     private static int[] keys(HeapCache<Integer, String> cache) {

@@ -153,10 +153,14 @@ class ShardNodeIT {
                                     .booleanValue())
                     .isTrue();
             for (String path : List.of("/required_collection", "/create_database")) {
+                String collection =
+                        path.equals("/create_database") ? "" : "\"collection_name\":\"articles\",";
                 var rejected =
                         node.post(
                                 path,
-                                "{\"database_name\":\"docs\",\"collection_name\":\"articles\",\"drop_if_exists\":true}");
+                                "{\"database_name\":\"docs\","
+                                        + collection
+                                        + "\"drop_if_exists\":true}");
                 assertThat(rejected.status()).as(path).isEqualTo(409);
                 assertThat(rejected.text()).contains("http://door:7637");
             }

@@ -23,10 +23,10 @@ class BuildMemoryTest {
 
     @Test
     void aBuildWaitsUntilRequestsHaveReleasedItsMemory() throws IOException {
-        reads.add(120 * MIB);
+        reads.add(110 * MIB);
 
         try (var _ = BuildMemory.await(builds, 128 * MIB, () -> reads.release(30 * MIB))) {
-            assertThat(reads.usedBytes()).isEqualTo(60 * MIB);
+            assertThat(reads.usedBytes()).isEqualTo(50 * MIB);
             assertThat(builds.usedBytes()).isEqualTo(128 * MIB);
         }
 
