@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +95,8 @@ public final class ComputePool implements AutoCloseable {
      * @param queueMax the maximum number of tasks that wait for their start
      */
     public ComputePool(String threadPrefix, int cores, int queueMax) {
-        this(threadPrefix, cores, queueMax, System::nanoTime, threadCpuClock());
+        // With elapsed time, a garbage collection would make a small query look expensive.
+        this(threadPrefix, cores, queueMax, System::nanoTime, StarvationBackoff.THREAD_CPU_CLOCK);
     }
 
     ComputePool(
@@ -123,14 +122,6 @@ public final class ComputePool implements AutoCloseable {
                                 .stackSize(STACK_BYTES)
                                 .name(threadPrefix, 0)
                                 .factory());
-    }
-
-    /** With elapsed time, a garbage collection would make a small query look expensive. */
-    private static LongSupplier threadCpuClock() {
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
-                ? threads::getCurrentThreadCpuTime
-                : System::nanoTime;
     }
 
     /** Returns the maximum number of tasks that run at once. */
@@ -404,11 +395,16 @@ public final class ComputePool implements AutoCloseable {
         task.sliceStartCpuNanos = cpuClock.getAsLong();
     }
 
-    /** Adds the CPU time of the current slice to the task's query, and starts the next slice. */
-    private void nextSlice(Task task) {
+    /**
+     * Adds the CPU time of the current slice to the task's query, returns it, and starts the next
+     * slice.
+     */
+    private long nextSlice(Task task) {
         long startCpuNanos = task.sliceStartCpuNanos;
         startSlice(task);
-        task.account.addCpuNanos(task.sliceStartCpuNanos - startCpuNanos);
+        long cpuNanos = task.sliceStartCpuNanos - startCpuNanos;
+        task.account.addCpuNanos(cpuNanos);
+        return cpuNanos;
     }
 
     private void endSliceIfDue(Task task, LongSupplier heldBytes) {
@@ -419,8 +415,10 @@ public final class ComputePool implements AutoCloseable {
         }
         if (sliceNanos < TIME_SLICE.toNanos() && task.hasCore) return;
         if (task.work.isAbandoned()) throw timedOut();
-        nextSlice(task);
+        long cpuNanos = nextSlice(task);
         if (!isContended() && task.hasCore) return;
+        StarvationBackoff.sleep(
+                StarvationBackoff.pauseNanos(sliceNanos, cpuNanos, task.account.cpuNanos()));
         RequestMemory memory =
                 task.work instanceof Invocation<?> own ? own.memory : RequestMemory.unbounded();
         long bytes = heldBytes.getAsLong();

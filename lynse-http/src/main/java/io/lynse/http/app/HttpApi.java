@@ -141,6 +141,8 @@ public class HttpApi {
                     // gRPC logs each failed name lookup, such as while a pod restarts. Lynse logs
                     // an unreachable node once.
                     Map.entry("logging.level.io.grpc.internal.ManagedChannelImpl", "error"),
+                    // Netty logs a stack trace if a query is cancelled while its reply is sent.
+                    Map.entry("logging.level.io.grpc.netty.NettyServerHandler", "error"),
                     // Tomcat warns about a custom HTTP/2 setting that gRPC's C-based clients send
                     // on
                     // every connection.

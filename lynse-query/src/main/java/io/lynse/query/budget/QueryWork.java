@@ -1,5 +1,6 @@
 package io.lynse.query.budget;
 
+import io.lynse.compute.StarvationBackoff;
 import io.lynse.query.api.QueryException;
 
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class QueryWork {
 
     private final QueryBudget budget;
     private final CoreLeases.Ticket ticket;
+    private final StarvationBackoff backoff = new StarvationBackoff();
     private @Nullable Scan scan;
     private long stepsLeft = CHECKPOINT_STEPS;
     private long allocatedBytes;
@@ -196,8 +198,10 @@ public final class QueryWork {
         stepsLeft = CHECKPOINT_STEPS;
         requireRunning();
         if (QueryThreads.SCHEDULER.renew(ticket)) return;
+        backoff.endSlice(ticket.queryNanos());
         if (!holdsUnchargedChunk || chargeChunk())
             QueryThreads.SCHEDULER.acquire(ticket, this::requireRunning);
+        backoff.startSlice();
     }
 
     /** Returns whether the thread may pause. */
