@@ -9,10 +9,14 @@ import io.lynse.testkit.process.Repository;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** The short run: a fixed sequence of expensive requests against one node with a heap of 512 MB. */
 class OverloadIT {
+    /** This also limits the second key's requests, which must succeed on a slow machine too. */
+    private static final Duration SERVER_TIMEOUT = Duration.ofMinutes(2);
+
     @Test
     void aNodeServesASecondKeyBesideExpensiveRequests() throws Exception {
         var settings =
@@ -20,11 +24,12 @@ class OverloadIT {
                         /* seed= */ 1,
                         /* requests= */ 108,
                         /* minutes= */ 30,
-                        /* connections= */ 12);
+                        /* connections= */ 12,
+                        /* clientTimeout= */ TrialNode.REQUEST_TIMEOUT);
         Path directory = Repository.freshDirectory("overload-one-node");
         TrialNode node =
                 TrialNode.of(Node.shard("node", FreePorts.find(1).getFirst(), directory))
-                        .configure(directory);
+                        .configure(directory, SERVER_TIMEOUT);
         try (Node process = node.process()) {
             process.start().awaitReady();
             new TrialData(node).load();

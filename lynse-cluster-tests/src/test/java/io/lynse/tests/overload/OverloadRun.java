@@ -22,13 +22,16 @@ class OverloadRun {
                         System.nanoTime(),
                         /* requests= */ Integer.MAX_VALUE,
                         /* minutes= */ 20,
-                        /* connections= */ 24);
+                        /* connections= */ 24,
+                        /* clientTimeout= */ null);
         var cluster =
                 new EqualCluster("overload-cluster", NODES, Integer.getInteger("lynse.groups", 3));
         var nodes = new ArrayList<TrialNode>();
         try {
             for (Node node : cluster.nodes())
-                nodes.add(TrialNode.of(node).configure(cluster.directory()));
+                nodes.add(
+                        TrialNode.of(node)
+                                .configure(cluster.directory(), TrialNode.REQUEST_TIMEOUT));
             for (TrialNode node : nodes) node.process().start();
             for (TrialNode node : nodes) node.process().awaitReady();
             awaitHealthy(nodes.getFirst());

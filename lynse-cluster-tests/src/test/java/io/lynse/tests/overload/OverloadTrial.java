@@ -146,7 +146,11 @@ final class OverloadTrial {
             Deadline retries = Deadline.after(BUSY_RETRY_TIME);
             while (!aborted && !retries.passed()) {
                 report.start(next, node);
-                Outcome outcome = client.send(next.request(), next.disconnectAfter());
+                Duration wait =
+                        next.disconnectAfter() == null
+                                ? settings.clientTimeout()
+                                : next.disconnectAfter();
+                Outcome outcome = client.send(next.request(), wait);
                 report.finish(next, outcome);
                 if (outcome.type() != Outcome.Type.BUSY) break;
                 Thread.sleep(BUSY_PAUSE);

@@ -48,7 +48,7 @@ record TrialNode(Node process, Map<Port, Integer> ports) {
     }
 
     /** Returns this node with its variables, and writes its keys file into the directory. */
-    TrialNode configure(Path directory) throws IOException {
+    TrialNode configure(Path directory, Duration requestTimeout) throws IOException {
         Path keys =
                 Files.writeString(
                         directory.resolve("keys"),
@@ -64,7 +64,7 @@ record TrialNode(Node process, Map<Port, Integer> ports) {
                                 "LYNSE_API_KEYS_FILE",
                                 keys.toAbsolutePath().toString(),
                                 "LYNSE_CLIENT_REQUEST_TIMEOUT_SECS",
-                                Long.toString(REQUEST_TIMEOUT.toSeconds()),
+                                Long.toString(requestTimeout.toSeconds()),
                                 "LYNSE_QDRANT_HTTP_PORT",
                                 Integer.toString(port(Port.QDRANT_REST)),
                                 "LYNSE_QDRANT_GRPC_PORT",
