@@ -24,28 +24,28 @@
   </licenses>
 
   <modules>
-    <module>lynse-testkit</module>
+    <module>tests/testkit</module>
     <module>lynse-proto</module>
-    <module>lynse-metadata</module>
-    <module>lynse-object-store</module>
-    <module>lynse-storage</module>
-    <module>lynse-engine</module>
-    <module>lynse-query</module>
-    <module>lynse-streams</module>
-    <module>lynse-config</module>
-    <module>lynse-tls</module>
-    <module>lynse-backend</module>
-    <module>lynse-maintenance</module>
-    <module>lynse-http</module>
-    <module>lynse-qdrant</module>
-    <module>lynse-aot</module>
+    <module>core/metadata</module>
+    <module>core/object-store</module>
+    <module>core/storage</module>
+    <module>vectors/engine</module>
+    <module>logs/query</module>
+    <module>logs/streams</module>
+    <module>core/config</module>
+    <module>core/tls</module>
+    <module>core/backend</module>
+    <module>core/maintenance</module>
+    <module>api/http</module>
+    <module>api/qdrant</module>
+    <module>tools/aot</module>
     <module>lynse-shard-service</module>
     <module>lynse-coordinator-service</module>
     <module>lynse-node</module>
-    <module>lynse-cli</module>
-    <module>lynse-bench</module>
-    <module>lynse-cluster-tests</module>
-    <module>lynse-release</module>
+    <module>tools/cli</module>
+    <module>tools/bench</module>
+    <module>tests/cluster</module>
+    <module>tools/release</module>
   </modules>
 
   <properties>
@@ -118,9 +118,9 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.lynse</groupId><artifactId>lynse-engine</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.lynse</groupId><artifactId>lynse-query</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.lynse</groupId><artifactId>lynse-streams</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-query</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId><version>${project.version}</version></dependency>
@@ -258,7 +258,7 @@
             <configuration>
               <target>
                 <pathconvert property="sources" pathsep="${line.separator}">
-                  <fileset dir="${basedir}" includes="*/src/*/java/**/*.java,lynse-cluster-tests/qdrant/*.java"/>
+                  <fileset dir="${basedir}" includes="*/src/*/java/**/*.java,*/*/src/*/java/**/*.java,tests/cluster/qdrant/*.java"/>
                   <map from="${basedir}${file.separator}" to=""/>
                 </pathconvert>
                 <echo file="${project.build.directory}/sources.txt" message="${sources}"/>
@@ -496,63 +496,63 @@
         </plugins>
       </build>
     </profile>
-    <!-- Runs only the simulations of replication and placement. See lynse-cluster-tests. -->
+    <!-- Runs only the simulations of replication and placement. See tests/cluster. -->
     <profile>
       <id>simulation</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Runs only the linearizability tests of the metadata owners. See lynse-cluster-tests. -->
+    <!-- Runs only the linearizability tests of the metadata owners. See tests/cluster. -->
     <profile>
       <id>linearizability</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Runs only the fault-injection tests with real processes. See lynse-cluster-tests. -->
+    <!-- Runs only the fault-injection tests with real processes. See tests/cluster. -->
     <profile>
       <id>faults</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Measures only how long clients wait when a node fails. See lynse-cluster-tests. -->
+    <!-- Measures only how long clients wait when a node fails. See tests/cluster. -->
     <profile>
       <id>kills</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Runs only the soak test. See lynse-cluster-tests. -->
+    <!-- Runs only the soak test. See tests/cluster. -->
     <profile>
       <id>soak</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Runs only the tests that alerts fire and resolve. See lynse-cluster-tests. -->
+    <!-- Runs only the tests that alerts fire and resolve. See tests/cluster. -->
     <profile>
       <id>alerts</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Runs only the container image tests. See lynse-cluster-tests. -->
+    <!-- Runs only the container image tests. See tests/cluster. -->
     <profile>
       <id>containers</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Runs only the upgrade tests. See lynse-cluster-tests. -->
+    <!-- Runs only the upgrade tests. See tests/cluster. -->
     <profile>
       <id>upgrade</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Measures only the cost of replication. See lynse-cluster-tests. -->
+    <!-- Measures only the cost of replication. See tests/cluster. -->
     <profile>
       <id>costs</id>
       <properties>

@@ -15,10 +15,10 @@ ARG PREBUILT_JARS
 WORKDIR /src
 COPY . .
 RUN case "$PREBUILT_JARS" in \
-      '') rm -rf lynse-*/target && \
-          mvn -Pquick -pl lynse-shard-service,lynse-coordinator-service,lynse-node,lynse-bench -am package && \
-          cp lynse-bench/target/quick/lynse-bench.jar lynse-bench/target/ ;; \
-      1) ls lynse-*/target/*-app.jar lynse-bench/target/lynse-bench.jar || \
+      '') rm -rf lynse-*/target tools/bench/target && \
+          mvn -Pquick -pl lynse-shard-service,lynse-coordinator-service,lynse-node,tools/bench -am package && \
+          cp tools/bench/target/quick/lynse-bench.jar tools/bench/target/ ;; \
+      1) ls lynse-*/target/*-app.jar tools/bench/target/lynse-bench.jar || \
           { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
       *) echo "PREBUILT_JARS must be 1 or empty, not $PREBUILT_JARS" >&2; exit 1 ;; \
     esac
@@ -34,7 +34,7 @@ RUN java -cp '/work/layers/application/lib/*' io.lynse.aot.JarTrimmer /work/laye
       'META-INF/native/.*ratis_thirdparty_netty_tcnative_.*' \
       'aircompressor/macos-.*'
 # The shard image also runs `bench engine`. The benchmark jar is small, because it uses the service's libraries.
-COPY --from=jars /src/lynse-bench/target/lynse-bench.jar /work/bench.jar
+COPY --from=jars /src/tools/bench/target/lynse-bench.jar /work/bench.jar
 RUN [ "$SERVICE" != lynse-shard-service ] || cp /work/bench.jar /work/layers/application/
 
 FROM ${BASE_IMAGE} AS service

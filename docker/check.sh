@@ -64,7 +64,7 @@ code=$(curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:7638/list_databas
 [ "$code" = 401 ] || { echo "a shard node returned $code without its key, expected 401" >&2; exit 1; }
 python3 docker/check_sample.py http://127.0.0.1:7637 load search
 python3 docker/check_sample.py http://127.0.0.1:7642 search
-python=$(lynse-cluster-tests/python/client.sh) || [ $? = 75 ]
+python=$(tests/cluster/python/client.sh) || [ $? = 75 ]
 python3 docker/check_readme.py ${python:+"$python"}
 python3 docker/check_text.py http://127.0.0.1:7637
 python3 docker/check_prometheus.py http://127.0.0.1:9090 6

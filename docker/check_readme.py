@@ -3,7 +3,7 @@
 
     check_readme.py [PYTHON_WITH_THE_CLIENT]
 
-Without such a Python (lynse-cluster-tests/python/client.sh makes one) only curl's are run.
+Without such a Python (tests/cluster/python/client.sh makes one) only curl's are run.
 """
 import json
 import pathlib

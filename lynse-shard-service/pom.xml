@@ -18,8 +18,8 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-qdrant</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-engine</artifactId></dependency>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-streams</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-engine</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-streams</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-aot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
