@@ -24,28 +24,34 @@
   </licenses>
 
   <modules>
-    <module>tests/testkit</module>
     <module>lynse-proto</module>
-    <module>core/metadata</module>
-    <module>core/object-store</module>
-    <module>core/storage</module>
-    <module>vectors/engine</module>
-    <module>logs/query</module>
-    <module>logs/streams</module>
-    <module>core/config</module>
-    <module>core/tls</module>
-    <module>core/backend</module>
-    <module>core/maintenance</module>
-    <module>api/http</module>
-    <module>api/qdrant</module>
-    <module>tools/aot</module>
     <module>lynse-shard-service</module>
     <module>lynse-coordinator-service</module>
     <module>lynse-node</module>
+    <module>core/model</module>
+    <module>core/runtime</module>
+    <module>core/config</module>
+    <module>core/tls</module>
+    <module>core/storage</module>
+    <module>core/object-store</module>
+    <module>core/metadata</module>
+    <module>core/backend</module>
+    <module>core/maintenance</module>
+    <module>vectors/engine</module>
+    <module>vectors/snapshots</module>
+    <module>vectors/embeddings</module>
+    <module>logs/events</module>
+    <module>logs/query</module>
+    <module>logs/streams</module>
+    <module>logs/alerts</module>
+    <module>api/http</module>
+    <module>api/qdrant</module>
     <module>tools/cli</module>
     <module>tools/bench</module>
-    <module>tests/cluster</module>
+    <module>tools/aot</module>
     <module>tools/release</module>
+    <module>tests/testkit</module>
+    <module>tests/cluster</module>
   </modules>
 
   <properties>
@@ -115,6 +121,12 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-events</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-alerts</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-snapshots</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-embeddings</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId><version>${project.version}</version></dependency>

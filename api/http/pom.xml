@@ -16,6 +16,9 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-tls</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-maintenance</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-snapshots</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-embeddings</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-alerts</artifactId></dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId></dependency>
     <!-- Snappy, for the push API of Loki. -->
     <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId></dependency>

@@ -12,7 +12,7 @@
   <description>Settings: their definitions, and how flags, variables and files are read</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

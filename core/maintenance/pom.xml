@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lynse-maintenance</artifactId>
-  <description>Backups, log retention, and snapshots of collections</description>
+  <description>Background work on stored data: backups, log retention, compaction and row expiry</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId></dependency>

@@ -12,7 +12,7 @@
   <description>The cluster metadata as a pure state machine: image, commands and change records</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId></dependency>
   </dependencies>
 
 </project>

@@ -12,7 +12,7 @@
   <description>Write-ahead log, data directory, apply loop, checkpoints and snapshot transfer for any dataset</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

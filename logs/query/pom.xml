@@ -9,10 +9,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lynse-log-query</artifactId>
-  <description>Log events and their query language: extraction, parser, planner, operators, partial aggregates</description>
+  <description>The query languages for logs: parsers, planner, operators, partial aggregates</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-events</artifactId></dependency>
     <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <!-- Sketches for distinct counts and percentiles. -->

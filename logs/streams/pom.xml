@@ -12,7 +12,7 @@
   <description>Log streams as a dataset: columnar segments, blocks, retention</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-query</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId></dependency>

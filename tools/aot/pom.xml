@@ -12,6 +12,6 @@
   <description>Steps that prepare a service ahead of time (AOT): the training run for its caches, and the trimming of its libraries</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId></dependency>
   </dependencies>
 </project>

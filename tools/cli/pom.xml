@@ -12,8 +12,8 @@
   <description>The lynse command-line client</description>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-query</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-events</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

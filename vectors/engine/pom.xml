@@ -21,7 +21,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>

@@ -1,13 +1,13 @@
 package io.lynse.backend;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.IngestReport;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.QueryShard;
-import io.lynse.query.event.Ingest;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestReport;
 
 import java.util.List;
 

@@ -2,13 +2,13 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.IngestEntries;
 import io.lynse.model.BlockExpiry;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.Lsn;
-import io.lynse.query.event.IngestEntries;
 import io.lynse.query.source.EventSource;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;

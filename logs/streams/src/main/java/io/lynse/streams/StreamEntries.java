@@ -6,10 +6,10 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventId;
 import io.lynse.model.Names;
 import io.lynse.model.cluster.Lsn;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventId;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;

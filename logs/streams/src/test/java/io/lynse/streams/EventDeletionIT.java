@@ -2,9 +2,9 @@ package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.events.model.FieldType;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.objectstore.store.DirectoryObjectStore;
-import io.lynse.query.event.FieldType;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
+import io.lynse.events.model.EventBatch;
 import io.lynse.model.cluster.Lsn;
-import io.lynse.query.event.EventBatch;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.entry.ApplyResult;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.QueryShard;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseError;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;

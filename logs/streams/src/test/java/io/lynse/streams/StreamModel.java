@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
-import io.lynse.query.event.EventId;
+import io.lynse.events.model.EventId;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.segment.EventHash;

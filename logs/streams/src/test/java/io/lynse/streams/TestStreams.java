@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.TaskProblems;
 import io.lynse.coordinator.config.CoordinatorSettings;
@@ -10,7 +11,6 @@ import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
-import io.lynse.maintenance.alert.AlertLoop;
 import io.lynse.maintenance.retention.LogSettingsService;
 
 import org.springframework.beans.factory.ObjectProvider;

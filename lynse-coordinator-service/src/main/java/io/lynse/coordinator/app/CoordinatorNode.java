@@ -51,10 +51,10 @@ import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
 import io.lynse.maintenance.retention.LogSettingsService;
-import io.lynse.maintenance.snapshot.SnapshotService;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
 import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.snapshots.SnapshotService;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 

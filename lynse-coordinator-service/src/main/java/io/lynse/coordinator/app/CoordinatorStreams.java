@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamSizes;
 import io.lynse.config.settings.AlertSettings;
@@ -19,7 +20,6 @@ import io.lynse.http.alert.AlertRoutes;
 import io.lynse.http.retention.DropStreamController;
 import io.lynse.http.retention.RetentionController;
 import io.lynse.http.saved.SavedObjectRoutes;
-import io.lynse.maintenance.alert.AlertLoop;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;

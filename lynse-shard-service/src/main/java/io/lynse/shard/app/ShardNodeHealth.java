@@ -1,12 +1,12 @@
 package io.lynse.shard.app;
 
+import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.TaskProblems;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
-import io.lynse.maintenance.alert.AlertLoop;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.shard.diagnosis.LocalDiagnosis;
 import io.lynse.shard.member.MemberRuntime;

@@ -8,13 +8,13 @@ import com.google.protobuf.MessageLite;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.CollectionId;
 import io.lynse.model.LogSettings;
 import io.lynse.model.RetentionRule;
 import io.lynse.model.StreamPattern;
 import io.lynse.model.cluster.Epoch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.StorageOpenException;

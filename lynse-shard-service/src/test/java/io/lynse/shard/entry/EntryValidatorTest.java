@@ -10,6 +10,8 @@ import com.google.protobuf.MessageLite;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.LogEvent;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
@@ -19,8 +21,6 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.LogEvent;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.ClaimKey;

@@ -1,5 +1,9 @@
 package io.lynse.http.alert;
 
+import io.lynse.alerts.AlertLoop;
+import io.lynse.alerts.AlertRule;
+import io.lynse.alerts.AlertStore;
+import io.lynse.alerts.RuleQuery;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
@@ -10,10 +14,6 @@ import io.lynse.http.route.Destructive;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.maintenance.alert.AlertLoop;
-import io.lynse.maintenance.alert.AlertRule;
-import io.lynse.maintenance.alert.AlertStore;
-import io.lynse.maintenance.alert.RuleQuery;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;

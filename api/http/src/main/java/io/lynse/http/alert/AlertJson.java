@@ -2,12 +2,12 @@ package io.lynse.http.alert;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.lynse.alerts.Alert;
+import io.lynse.alerts.AlertRule;
+import io.lynse.alerts.RuleQuery;
+import io.lynse.alerts.RuleStatus;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.error.LogErrors;
-import io.lynse.maintenance.alert.Alert;
-import io.lynse.maintenance.alert.AlertRule;
-import io.lynse.maintenance.alert.RuleQuery;
-import io.lynse.maintenance.alert.RuleStatus;
 import io.lynse.maintenance.retention.DurationText;
 import io.lynse.text.Quantities;
 

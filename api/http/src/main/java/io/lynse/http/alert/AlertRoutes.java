@@ -1,10 +1,10 @@
 package io.lynse.http.alert;
 
+import io.lynse.alerts.AlertLoop;
+import io.lynse.alerts.AlertStore;
 import io.lynse.backend.saved.SavedObjects;
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.http.logs.QueryGate;
-import io.lynse.maintenance.alert.AlertLoop;
-import io.lynse.maintenance.alert.AlertStore;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.query.api.LogQueries;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -40,7 +40,6 @@ import io.lynse.http.syslog.SyslogBeans;
 import io.lynse.http.tomcat.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.lynse.http.vector.VectorRoutes;
-import io.lynse.maintenance.snapshot.SnapshotSettings;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
@@ -49,6 +48,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.snapshots.SnapshotSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import jakarta.servlet.Filter;

@@ -1,8 +1,8 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.model.ByteWords;
 import io.lynse.memory.RequestMemory;
-import io.lynse.query.event.ByteWords;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,17 +3,17 @@ package io.lynse.http.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.EventId;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.LogEvent;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.query.event.EventId;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.Ingest;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestReport;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.LineParser;
 
 import org.jspecify.annotations.Nullable;
 

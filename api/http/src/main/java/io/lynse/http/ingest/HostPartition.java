@@ -1,6 +1,6 @@
 package io.lynse.http.ingest;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 
 /** The shard function of log events: the 32-bit FNV-1a hash of the host. */
 final class HostPartition {

@@ -1,12 +1,12 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,9 +1,9 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.extract.ZoneNames;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
-import io.lynse.query.extract.ZoneNames;
 
 import jakarta.servlet.http.HttpServletRequest;
 

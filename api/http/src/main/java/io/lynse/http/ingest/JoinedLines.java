@@ -1,7 +1,7 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.extract.ContinuationEnvelope;
 import io.lynse.memory.RequestMemory;
-import io.lynse.query.extract.ContinuationEnvelope;
 
 import java.util.Arrays;
 

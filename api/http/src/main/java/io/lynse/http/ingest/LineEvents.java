@@ -1,12 +1,12 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.extract.ContinuationClassifier;
+import io.lynse.events.extract.ContinuationClassifier.Role;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.ParsePacer;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.ContinuationClassifier;
-import io.lynse.query.extract.ContinuationClassifier.Role;
-import io.lynse.query.extract.EpochTimes;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

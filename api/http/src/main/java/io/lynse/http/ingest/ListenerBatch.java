@@ -3,13 +3,13 @@ package io.lynse.http.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.IngestReport;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
-import io.lynse.query.event.Ingest;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestReport;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.EventId;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.LogEvent;
 import io.lynse.memory.RequestMemory;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.EventId;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

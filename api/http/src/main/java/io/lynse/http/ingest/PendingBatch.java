@@ -1,6 +1,6 @@
 package io.lynse.http.ingest;
 
-import io.lynse.query.event.IngestPart;
+import io.lynse.events.model.IngestPart;
 
 /** The events of one stream in one part of a request, before and after the commit. */
 final class PendingBatch {

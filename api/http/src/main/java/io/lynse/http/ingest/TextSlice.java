@@ -1,7 +1,7 @@
 package io.lynse.http.ingest;
 
-import io.lynse.query.event.ByteWords;
-import io.lynse.query.extract.JsonCursor;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.model.ByteWords;
 
 import java.nio.charset.StandardCharsets;
 

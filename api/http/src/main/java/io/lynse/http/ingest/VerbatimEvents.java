@@ -1,12 +1,12 @@
 package io.lynse.http.ingest;
 
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.lynse.http.logs;
 
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.FieldSummary;
 
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,10 +1,10 @@
 package io.lynse.http.logs;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 
 import jakarta.servlet.http.HttpServletRequest;

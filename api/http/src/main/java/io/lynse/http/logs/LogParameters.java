@@ -1,5 +1,6 @@
 package io.lynse.http.logs;
 
+import io.lynse.events.extract.ZoneNames;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.codec.StrictRequest;
@@ -8,7 +9,6 @@ import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.query.api.LogQuery;
-import io.lynse.query.extract.ZoneNames;
 
 import jakarta.servlet.http.HttpServletRequest;
 

@@ -3,11 +3,11 @@ package io.lynse.http.loki;
 import static org.springframework.web.bind.annotation.RequestMethod.GET;
 import static org.springframework.web.bind.annotation.RequestMethod.POST;
 
+import io.lynse.events.model.PushedLabels;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.query.event.PushedLabels;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.logql.LogQl;
 

@@ -1,8 +1,7 @@
 package io.lynse.http.route;
 
 import io.lynse.backend.Backend;
-import io.lynse.http.embedding.EmbeddingBeans;
-import io.lynse.http.embedding.TextVectors;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.scope.ScopedBeans;

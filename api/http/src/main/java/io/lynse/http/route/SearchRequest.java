@@ -1,10 +1,10 @@
 package io.lynse.http.route;
 
 import io.lynse.backend.CatalogOperations;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
-import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;

@@ -2,11 +2,11 @@ package io.lynse.http.route;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.WriteOperations;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.codec.StrictRequest;
-import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.routetable.Access;

@@ -2,9 +2,9 @@ package io.lynse.http.row;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.WriteOperations;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonReader;
-import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;

@@ -2,10 +2,10 @@ package io.lynse.http.saved;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.saved.CsvScanner.Line;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 import io.lynse.query.lookup.LookupTable;
 import io.lynse.text.CellText;

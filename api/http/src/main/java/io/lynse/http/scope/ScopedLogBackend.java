@@ -1,14 +1,14 @@
 package io.lynse.http.scope;
 
 import io.lynse.backend.LogBackend;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestReport;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.query.api.QueryShard;
-import io.lynse.query.event.Ingest;
-import io.lynse.query.event.IngestReport;
 
 import java.util.HexFormat;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.lynse.http.search;
 
 import io.lynse.backend.Backend;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.codec.JsonObject;
-import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.route.AllowsPartial;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.HitWindow;

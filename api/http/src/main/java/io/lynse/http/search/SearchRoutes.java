@@ -1,7 +1,7 @@
 package io.lynse.http.search;
 
 import io.lynse.backend.Backend;
-import io.lynse.http.embedding.TextVectors;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.route.RouteContext;
 
 import org.springframework.context.annotation.Bean;

@@ -1,8 +1,8 @@
 package io.lynse.http.shipper;
 
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.http.ingest.TextSlice;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package io.lynse.http.shipper;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.IngestReport;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
@@ -10,7 +11,6 @@ import io.lynse.http.ingest.BodyScanner;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
 import io.lynse.model.IdempotencyKey;
-import io.lynse.query.event.IngestReport;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,10 +1,10 @@
 package io.lynse.http.shipper;
 
+import io.lynse.events.model.IngestPart.BatchId;
+import io.lynse.events.model.IngestReport;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestRequest.EventPlace;
-import io.lynse.query.event.IngestPart.BatchId;
-import io.lynse.query.event.IngestReport;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,5 +1,9 @@
 package io.lynse.http.shipper;
 
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.model.EventId;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.ingest.EventOrigin;
@@ -9,10 +13,6 @@ import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestRequest.EventPlace;
 import io.lynse.http.ingest.IngestService;
 import io.lynse.http.ingest.TextSlice;
-import io.lynse.query.event.EventId;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.JsonCursor;
 
 import jakarta.servlet.http.HttpServletRequest;
 

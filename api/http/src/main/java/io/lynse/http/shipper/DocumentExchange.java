@@ -2,14 +2,14 @@ package io.lynse.http.shipper;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.model.IngestReport;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.ingest.BodyScanner;
 import io.lynse.http.ingest.IngestService;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.shipper.protocol.ShipperProtocol;
-import io.lynse.query.event.IngestReport;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,10 +1,10 @@
 package io.lynse.http.shipper;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.model.IngestReport;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.ingest.IngestRequest.EventPlace;
 import io.lynse.model.SkippedEvents;
-import io.lynse.query.event.IngestReport;
 
 import org.jspecify.annotations.Nullable;
 

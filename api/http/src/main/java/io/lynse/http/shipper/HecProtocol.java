@@ -3,6 +3,9 @@ package io.lynse.http.shipper;
 import static io.lynse.http.shipper.protocol.ShipperProtocol.constant;
 import static io.lynse.http.shipper.protocol.ShipperProtocol.sendJson;
 
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.model.FieldType;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.LogErrors;
@@ -25,9 +28,6 @@ import io.lynse.http.routetable.Trait;
 import io.lynse.http.shipper.protocol.ShipperProtocol;
 import io.lynse.http.shipper.protocol.ShipperRoute;
 import io.lynse.memory.RequestMemory;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -9,10 +9,10 @@ import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.maintenance.snapshot.SnapshotLocation;
-import io.lynse.maintenance.snapshot.SnapshotRoot;
-import io.lynse.maintenance.snapshot.SnapshotService;
 import io.lynse.model.CollectionName;
+import io.lynse.snapshots.SnapshotLocation;
+import io.lynse.snapshots.SnapshotRoot;
+import io.lynse.snapshots.SnapshotService;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;

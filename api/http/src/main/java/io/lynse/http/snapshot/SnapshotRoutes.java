@@ -3,10 +3,10 @@ package io.lynse.http.snapshot;
 import io.lynse.backend.Backend;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.route.RouteContext;
-import io.lynse.maintenance.snapshot.BackendCalls;
-import io.lynse.maintenance.snapshot.SnapshotRoot;
-import io.lynse.maintenance.snapshot.SnapshotService;
-import io.lynse.maintenance.snapshot.SnapshotSettings;
+import io.lynse.snapshots.BackendCalls;
+import io.lynse.snapshots.SnapshotRoot;
+import io.lynse.snapshots.SnapshotService;
+import io.lynse.snapshots.SnapshotSettings;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -1,7 +1,4 @@
-/**
- * The routes for snapshots, exports and imports. The logic is in {@code
- * io.lynse.maintenance.snapshot}.
- */
+/** The routes for snapshots, exports and imports. The logic is in {@code io.lynse.snapshots}. */
 @NullMarked
 package io.lynse.http.snapshot;
 

@@ -1,6 +1,6 @@
 package io.lynse.http.syslog;
 
-import io.lynse.query.extract.FieldExtractor;
+import io.lynse.events.extract.FieldExtractor;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

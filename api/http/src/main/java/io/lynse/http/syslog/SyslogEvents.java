@@ -1,11 +1,11 @@
 package io.lynse.http.syslog;
 
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.ingest.TextSlice;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.LineParser;
 
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.lynse.http.syslog;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.format.SyslogFormat;
 
 import org.jspecify.annotations.Nullable;

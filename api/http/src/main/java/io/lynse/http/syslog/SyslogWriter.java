@@ -2,13 +2,13 @@ package io.lynse.http.syslog;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.ListenerBatch;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.ingest.WriteGate;
 import io.lynse.model.Deadline;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,8 +2,8 @@ package io.lynse.http.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;

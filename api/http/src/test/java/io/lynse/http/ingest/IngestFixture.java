@@ -3,16 +3,16 @@ package io.lynse.http.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.Ingest;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestReport;
-import io.lynse.query.event.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.extract.EpochTimes;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.http.shipper.protocol.JsonOutline;
 import io.lynse.http.shipper.protocol.ProtobufFields;
@@ -15,7 +16,6 @@ import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.query.extract.EpochTimes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 import jakarta.servlet.http.HttpServletRequest;

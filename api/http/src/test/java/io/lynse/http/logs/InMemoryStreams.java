@@ -1,13 +1,13 @@
 package io.lynse.http.logs;
 
 import io.lynse.backend.LogBackend;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.IngestReport;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.Ingest;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestReport;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.source.BatchChunk;

@@ -9,9 +9,9 @@ import com.google.protobuf.ByteString;
 import com.google.rpc.Status;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.extract.JsonCursor;
 import io.lynse.http.ingest.IngestFixture;
 import io.lynse.http.ingest.IngestLimits;
-import io.lynse.query.extract.JsonCursor;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 import io.opentelemetry.proto.common.v1.AnyValue;

@@ -2,9 +2,9 @@ package io.lynse.http.syslog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

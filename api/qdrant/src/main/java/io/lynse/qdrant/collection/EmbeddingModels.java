@@ -6,7 +6,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 
 import io.lynse.backend.CatalogOperations;
-import io.lynse.http.embedding.EmbeddingOptions;
+import io.lynse.embeddings.EmbeddingOptions;
 import io.lynse.model.CollectionName;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;

@@ -1,8 +1,8 @@
 package io.lynse.qdrant.point;
 
 import io.lynse.backend.Backend;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.auth.Caller;
-import io.lynse.http.embedding.TextVectors;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.routetable.Access;
 import io.lynse.model.CollectionProperties;

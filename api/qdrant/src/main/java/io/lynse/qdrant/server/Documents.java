@@ -5,8 +5,8 @@ import com.google.protobuf.Message;
 
 import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
-import io.lynse.http.embedding.EmbeddingOptions;
-import io.lynse.http.embedding.TextVectors;
+import io.lynse.embeddings.EmbeddingOptions;
+import io.lynse.embeddings.TextVectors;
 import io.lynse.http.limit.Limits;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;

@@ -1,6 +1,6 @@
 package io.lynse.query.aggregate;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.expression.Buckets;
 import io.lynse.query.expression.CompiledExpression;
 import io.lynse.query.expression.Row;

@@ -1,7 +1,7 @@
 package io.lynse.query.aggregate;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;

@@ -1,8 +1,8 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.SeriesLimit;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.stage.AggregateStage;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.syntax.AggregateCall;

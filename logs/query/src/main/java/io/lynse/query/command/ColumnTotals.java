@@ -1,9 +1,9 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Arithmetic;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Values;

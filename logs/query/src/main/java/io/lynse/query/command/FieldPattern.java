@@ -1,6 +1,6 @@
 package io.lynse.query.command;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.WildcardPattern;

@@ -1,6 +1,6 @@
 package io.lynse.query.command;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.expression.JsonFunctions;
 import io.lynse.query.expression.JsonPath;
 import io.lynse.query.expression.MultivalueFields;

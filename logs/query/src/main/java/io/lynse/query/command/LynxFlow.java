@@ -1,6 +1,6 @@
 package io.lynse.query.command;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.stage.SortKey;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.syntax.AggregateCall;

@@ -1,10 +1,10 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.Example;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Buckets;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;

@@ -1,8 +1,8 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.format.AccessLogFormat;

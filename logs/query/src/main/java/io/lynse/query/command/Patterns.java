@@ -1,7 +1,7 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryOutcome;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.pattern.LineMask;

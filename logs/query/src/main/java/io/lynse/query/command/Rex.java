@@ -3,8 +3,8 @@ package io.lynse.query.command;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.Regexes;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.MultivalueFields;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;

@@ -1,11 +1,11 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.RunningAggregates;
 import io.lynse.query.aggregate.RunningAggregates.Window;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CommandMemory;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.CompiledExpression;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;

@@ -1,8 +1,8 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.api.QueryOutcome;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Multivalues;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;

@@ -1,5 +1,6 @@
 package io.lynse.query.command;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
@@ -7,7 +8,6 @@ import io.lynse.query.budget.QueryWork;
 import io.lynse.query.command.TransactionGrouper.Event;
 import io.lynse.query.command.TransactionGrouper.Group;
 import io.lynse.query.command.TransactionGrouper.Limits;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Arithmetic;
 import io.lynse.query.expression.CompiledSearch;
 import io.lynse.query.expression.Multivalues;

@@ -1,6 +1,6 @@
 package io.lynse.query.command;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.format.CleanKeys;
 import io.lynse.query.format.KeyValueFormat;
 import io.lynse.query.format.LogFormat;

@@ -1,9 +1,9 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.FieldType;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
-import io.lynse.query.event.FieldType;
 import io.lynse.query.source.FieldSummary;
 
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueOutput;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.transform.EventSelection;

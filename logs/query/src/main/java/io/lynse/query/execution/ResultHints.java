@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQuery;
@@ -8,7 +9,6 @@ import io.lynse.query.api.QueryShard;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.command.Pipeline;
 import io.lynse.query.command.QueryParser;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.WildcardPattern;
 import io.lynse.query.plan.FieldUses;

@@ -1,8 +1,8 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 import io.lynse.query.syntax.Subquery;
 

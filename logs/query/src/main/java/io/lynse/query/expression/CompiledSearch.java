@@ -1,7 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;

@@ -1,6 +1,6 @@
 package io.lynse.query.expression;
 
-import io.lynse.query.event.ReadableText;
+import io.lynse.events.model.ReadableText;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.lynse.query.expression;
 
+import io.lynse.events.extract.JsonCursor;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.JsonTree.Elements;
 import io.lynse.query.expression.JsonTree.Members;
-import io.lynse.query.extract.JsonCursor;
 
 import org.jspecify.annotations.Nullable;
 

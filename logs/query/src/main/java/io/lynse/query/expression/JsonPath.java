@@ -1,9 +1,9 @@
 package io.lynse.query.expression;
 
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

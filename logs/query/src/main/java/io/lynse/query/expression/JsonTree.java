@@ -1,7 +1,7 @@
 package io.lynse.query.expression;
 
+import io.lynse.events.extract.JsonCursor;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.extract.JsonCursor;
 
 import org.jspecify.annotations.Nullable;
 

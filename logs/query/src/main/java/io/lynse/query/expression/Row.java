@@ -1,9 +1,9 @@
 package io.lynse.query.expression;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
 

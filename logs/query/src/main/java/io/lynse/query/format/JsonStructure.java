@@ -1,10 +1,10 @@
 package io.lynse.query.format;
 
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.query.format;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.FieldExtractor;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.model.LogEvent;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lynse.query.logql;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.logql.pipeline.EntryOutput;
 import io.lynse.query.syntax.TimeExpression;
 

@@ -1,5 +1,6 @@
 package io.lynse.query.logql;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
@@ -7,7 +8,6 @@ import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.logql.label.Labels;
 import io.lynse.query.logql.label.Quantities;

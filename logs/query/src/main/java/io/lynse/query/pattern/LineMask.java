@@ -2,7 +2,7 @@ package io.lynse.query.pattern;
 
 import static io.lynse.query.pattern.Words.WILDCARD;
 
-import io.lynse.query.event.ReadableText;
+import io.lynse.events.model.ReadableText;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.query.pattern;
 
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

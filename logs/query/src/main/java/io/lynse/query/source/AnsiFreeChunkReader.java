@@ -1,8 +1,8 @@
 package io.lynse.query.source;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.ReadableText;
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.ReadableText;
 
 import org.jspecify.annotations.Nullable;
 

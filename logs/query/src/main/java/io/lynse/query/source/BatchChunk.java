@@ -1,6 +1,6 @@
 package io.lynse.query.source;
 
-import io.lynse.query.event.EventBatch;
+import io.lynse.events.model.EventBatch;
 
 import java.util.List;
 

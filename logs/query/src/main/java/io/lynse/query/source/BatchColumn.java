@@ -1,8 +1,8 @@
 package io.lynse.query.source;
 
-import io.lynse.query.event.ByteWords;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.FieldType;
+import io.lynse.events.model.ByteWords;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.FieldType;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.query.source;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.PushedLabels;
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
 
 import org.jspecify.annotations.Nullable;
 

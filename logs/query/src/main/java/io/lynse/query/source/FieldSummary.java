@@ -1,6 +1,6 @@
 package io.lynse.query.source;
 
-import io.lynse.query.event.FieldType;
+import io.lynse.events.model.FieldType;
 
 /** The number of events that have a field with a given type. */
 public record FieldSummary(String name, FieldType type, long count) {}

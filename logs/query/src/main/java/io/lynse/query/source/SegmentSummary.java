@@ -1,7 +1,7 @@
 package io.lynse.query.source;
 
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

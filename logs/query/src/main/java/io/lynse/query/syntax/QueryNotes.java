@@ -1,8 +1,8 @@
 package io.lynse.query.syntax;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryHint;
-import io.lynse.query.event.LogEvent;
 
 import org.antlr.v4.runtime.Token;
 import org.jspecify.annotations.Nullable;

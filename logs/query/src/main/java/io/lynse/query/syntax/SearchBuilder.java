@@ -2,8 +2,8 @@ package io.lynse.query.syntax;
 
 import com.google.re2j.Pattern;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.syntax.PipelineParser.AlternativesContext;
 import io.lynse.query.syntax.PipelineParser.FieldTermContext;
 import io.lynse.query.syntax.PipelineParser.GroupedTermContext;

@@ -1,6 +1,6 @@
 package io.lynse.query.syntax;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.syntax.PipelineParser.ValueContext;
 import io.lynse.query.syntax.PipelineParser.ValuesContext;
 

@@ -1,6 +1,6 @@
 package io.lynse.query.syntax;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.query.syntax;
 
+import io.lynse.events.extract.ZoneAbbreviations;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.extract.ZoneAbbreviations;
 
 import org.jspecify.annotations.Nullable;
 

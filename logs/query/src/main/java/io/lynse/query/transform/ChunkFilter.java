@@ -2,8 +2,8 @@ package io.lynse.query.transform;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.CaseFolding;
 import io.lynse.query.expression.CompiledExpression;

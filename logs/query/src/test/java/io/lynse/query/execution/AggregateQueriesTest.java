@@ -5,10 +5,10 @@ import static io.lynse.query.execution.InMemoryShard.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.lynse.events.model.FieldType;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryOutcome;
-import io.lynse.query.event.FieldType;
 import io.lynse.query.source.FieldSummary;
 import io.lynse.query.source.StreamSummary;
 

@@ -2,7 +2,7 @@ package io.lynse.query.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.query.event.FieldType;
+import io.lynse.events.model.FieldType;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.model.LogEvent;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 import io.lynse.model.QueryControl;
@@ -15,7 +16,6 @@ import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryThreads;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.logql.label.Labels;
 
 import org.junit.jupiter.api.AfterEach;

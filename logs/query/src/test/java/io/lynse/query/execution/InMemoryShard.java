@@ -1,11 +1,11 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkReader;

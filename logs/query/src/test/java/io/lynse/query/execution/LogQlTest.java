@@ -3,12 +3,12 @@ package io.lynse.query.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.command.QueryParser;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
 

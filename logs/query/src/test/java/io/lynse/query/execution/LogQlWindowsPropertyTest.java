@@ -3,7 +3,7 @@ package io.lynse.query.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.Series;
 

@@ -3,12 +3,12 @@ package io.lynse.query.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryHint;
 import io.lynse.query.api.QueryOutcome;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;

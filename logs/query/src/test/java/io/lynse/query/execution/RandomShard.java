@@ -1,10 +1,10 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;

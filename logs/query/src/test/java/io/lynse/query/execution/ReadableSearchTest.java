@@ -3,10 +3,10 @@ package io.lynse.query.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -5,12 +5,12 @@ import static io.lynse.query.execution.InMemoryShard.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.pattern.PatternRanker;
 
 import org.junit.jupiter.api.AutoClose;

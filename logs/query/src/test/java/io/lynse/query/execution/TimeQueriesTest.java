@@ -3,9 +3,9 @@ package io.lynse.query.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.event.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

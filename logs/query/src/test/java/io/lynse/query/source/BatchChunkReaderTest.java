@@ -2,10 +2,10 @@ package io.lynse.query.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 
 import org.junit.jupiter.api.Test;
 

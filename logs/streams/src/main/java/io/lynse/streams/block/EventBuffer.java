@@ -1,6 +1,6 @@
 package io.lynse.streams.block;
 
-import io.lynse.query.event.EventBatch;
+import io.lynse.events.model.EventBatch;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
 

@@ -1,10 +1,10 @@
 package io.lynse.streams.block;
 
+import io.lynse.events.model.EventId;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.SkippedEvents;
-import io.lynse.query.event.EventId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.lynse.streams.block;
 
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.model.SkippedEvents;
 import io.lynse.model.cluster.Lsn;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;

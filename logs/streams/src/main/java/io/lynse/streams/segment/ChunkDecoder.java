@@ -1,6 +1,6 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteCursor;

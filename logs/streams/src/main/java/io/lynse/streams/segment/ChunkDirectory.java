@@ -1,6 +1,6 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.event.FieldType;
+import io.lynse.events.model.FieldType;
 import io.lynse.query.source.FieldSummary;
 import io.lynse.streams.segment.codec.BloomPages;
 import io.lynse.streams.segment.codec.ByteCursor;

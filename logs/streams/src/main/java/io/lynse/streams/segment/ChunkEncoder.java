@@ -1,8 +1,8 @@
 package io.lynse.streams.segment;
 
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Checksums;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.PackedLongs;

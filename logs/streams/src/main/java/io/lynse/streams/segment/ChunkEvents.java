@@ -1,7 +1,7 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
 

@@ -1,6 +1,6 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.event.FieldType;
+import io.lynse.events.model.FieldType;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;

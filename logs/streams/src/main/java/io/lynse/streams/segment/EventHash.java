@@ -3,9 +3,9 @@ package io.lynse.streams.segment;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 
 /**
  * A 64-bit hash of an event's sequence number, time, raw line and fields. Replicas compare the sum

@@ -1,8 +1,8 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;

@@ -1,7 +1,7 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.event.ByteWords;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.ByteWords;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;

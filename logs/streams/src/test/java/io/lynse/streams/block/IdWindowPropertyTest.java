@@ -2,11 +2,11 @@ package io.lynse.streams.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.EventId;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.SkippedEvents;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.EventId;
-import io.lynse.query.event.LogEvent;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Checksums;
-import io.lynse.query.event.EventBatch;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.BatchChunk.Numbered;
 import io.lynse.query.source.ChunkReader;

@@ -162,8 +162,8 @@ final class ArchitectureRules {
                                                 "org.jspecify..",
                                                 layout.packagesUnder("cli"),
                                                 // Ingest splits files by the server's own rules.
-                                                layout.packagesUnder("query.event"),
-                                                layout.packagesUnder("query.extract"),
+                                                layout.packagesUnder("events.model"),
+                                                layout.packagesUnder("events.extract"),
                                                 layout.packagesUnder("files"),
                                                 layout.packagesUnder("text"),
                                                 layout.packagesUnder("model"),

@@ -27,7 +27,7 @@ final class Conditions {
                     return to.isPresent()
                             && !to.equals(from)
                             && !allowed.contains(to.get())
-                            && !layout.inProto(dependency.getTargetClass());
+                            && !layout.inBase(dependency.getTargetClass());
                 });
     }
 

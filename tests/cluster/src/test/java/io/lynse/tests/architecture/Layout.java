@@ -19,7 +19,7 @@ record Layout(String root) {
      * The packages that every module may use: the types that both services share, request memory,
      * file permissions, text, network checks and periodic tasks.
      */
-    static final Set<String> PROTO =
+    static final Set<String> BASE =
             Set.of("model", "error", "wire", "memory", "compute", "files", "text", "net", "task");
 
     /**
@@ -34,7 +34,7 @@ record Layout(String root) {
                     "engine.index.hnsw");
 
     /**
-     * The modules that each module may depend on, in addition to itself and the {@link #PROTO}
+     * The modules that each module may depend on, in addition to itself and the {@link #BASE}
      * packages.
      */
     private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES =
@@ -47,22 +47,34 @@ record Layout(String root) {
                     Map.entry("metadata", Set.of()),
                     Map.entry("storage", Set.of()),
                     Map.entry("engine", Set.of("storage")),
-                    Map.entry("query", Set.of()),
+                    Map.entry("events", Set.of()),
+                    Map.entry("query", Set.of("events")),
                     Map.entry("objectstore", Set.of()),
-                    Map.entry("streams", Set.of("objectstore", "storage", "query")),
+                    Map.entry("snapshots", Set.of("backend")),
+                    Map.entry("embeddings", Set.of("config", "backend")),
+                    Map.entry(
+                            "alerts",
+                            Set.of("events", "query", "config", "backend", "maintenance")),
+                    Map.entry("streams", Set.of("objectstore", "storage", "events", "query")),
                     Map.entry("config", Set.of("objectstore")),
                     Map.entry("tls", Set.of("config")),
-                    Map.entry("backend", Set.of("objectstore", "query")),
-                    Map.entry("maintenance", Set.of("objectstore", "query", "config", "backend")),
+                    Map.entry("backend", Set.of("objectstore", "events", "query")),
+                    Map.entry(
+                            "maintenance",
+                            Set.of("objectstore", "events", "query", "config", "backend")),
                     Map.entry(
                             "http",
                             Set.of(
                                     "objectstore",
+                                    "events",
                                     "query",
                                     "config",
                                     "tls",
                                     "backend",
-                                    "maintenance")),
+                                    "maintenance",
+                                    "snapshots",
+                                    "embeddings",
+                                    "alerts")),
                     Map.entry(
                             "shard",
                             Set.of(
@@ -70,12 +82,16 @@ record Layout(String root) {
                                     "metadata",
                                     "storage",
                                     "engine",
+                                    "events",
                                     "query",
                                     "streams",
                                     "config",
                                     "tls",
                                     "backend",
                                     "maintenance",
+                                    "snapshots",
+                                    "embeddings",
+                                    "alerts",
                                     "http",
                                     "qdrant")),
                     Map.entry(
@@ -83,11 +99,15 @@ record Layout(String root) {
                             Set.of(
                                     "objectstore",
                                     "metadata",
+                                    "events",
                                     "query",
                                     "config",
                                     "tls",
                                     "backend",
                                     "maintenance",
+                                    "snapshots",
+                                    "embeddings",
+                                    "alerts",
                                     "http",
                                     "qdrant")),
                     Map.entry(
@@ -99,6 +119,9 @@ record Layout(String root) {
                                     "tls",
                                     "backend",
                                     "maintenance",
+                                    "snapshots",
+                                    "embeddings",
+                                    "alerts",
                                     "http",
                                     "shard",
                                     "coordinator")),
@@ -107,16 +130,20 @@ record Layout(String root) {
                             Set.of(
                                     "storage",
                                     "engine",
+                                    "events",
                                     "query",
                                     "streams",
                                     "config",
                                     "tls",
                                     "backend",
                                     "maintenance",
+                                    "snapshots",
+                                    "embeddings",
+                                    "alerts",
                                     "http",
                                     "shard")),
-                    Map.entry("qdrant", Set.of("config", "tls", "backend", "http")),
-                    Map.entry("cli", Set.of("query")));
+                    Map.entry("qdrant", Set.of("config", "tls", "backend", "embeddings", "http")),
+                    Map.entry("cli", Set.of("events")));
 
     static Set<String> allowedDependencies(String module) {
         return Objects.requireNonNull(ALLOWED_DEPENDENCIES.get(module), module);
@@ -144,13 +171,13 @@ record Layout(String root) {
      */
     boolean isInternal(JavaClass type) {
         return part(type, 2).isPresent()
-                && !inProto(type)
+                && !inBase(type)
                 && SHARED.stream()
                         .noneMatch(path -> type.getPackageName().equals(root + "." + path));
     }
 
-    boolean inProto(JavaClass type) {
-        return module(type).filter(PROTO::contains).isPresent();
+    boolean inBase(JavaClass type) {
+        return module(type).filter(BASE::contains).isPresent();
     }
 
     /**

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 
 import io.lynse.engine.Engine;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.LogEvent;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.query.event.EventBatchWriter;
-import io.lynse.query.event.LogEvent;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;

@@ -1,14 +1,14 @@
 package io.lynse.cli.ingest;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
-import static io.lynse.query.extract.EpochTimes.NONE;
+import static io.lynse.events.extract.EpochTimes.NONE;
 
 import io.lynse.cli.csv.CsvLayout;
 import io.lynse.cli.csv.CsvRows;
 import io.lynse.cli.csv.CsvRows.Row;
 import io.lynse.cli.csv.DecimalColumns;
 import io.lynse.cli.ingest.TimeColumns.Selection;
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

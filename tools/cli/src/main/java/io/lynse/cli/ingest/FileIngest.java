@@ -8,9 +8,9 @@ import io.lynse.cli.client.TerminalText;
 import io.lynse.cli.ingest.Batches.Batch;
 import io.lynse.cli.ingest.FormatOptions.Format;
 import io.lynse.cli.rowfile.RowFileException;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.FieldExtractor;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.lynse.cli.ingest;
 
 import io.lynse.cli.csv.DecimalMark;
 import io.lynse.cli.ingest.TimeValues.DateOrder;
-import io.lynse.query.extract.ZoneNames;
+import io.lynse.events.extract.ZoneNames;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.lynse.cli.ingest;
 import io.lynse.cli.csv.CsvLayout;
 import io.lynse.cli.csv.CsvRows.Row;
 import io.lynse.cli.ingest.FormatOptions.Format;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.LineParser;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.lynse.cli.ingest;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
-import static io.lynse.query.extract.EpochTimes.NONE;
+import static io.lynse.events.extract.EpochTimes.NONE;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.FieldExtractor;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.model.LogEvent;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.lynse.cli.ingest;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.ContinuationClassifier;
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.ContinuationClassifier;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.cli.ingest;
 
-import io.lynse.query.extract.EpochTimes;
+import io.lynse.events.extract.EpochTimes;
 
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.lynse.cli.ingest;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
-import static io.lynse.query.extract.EpochTimes.NONE;
+import static io.lynse.events.extract.EpochTimes.NONE;
 
 import io.lynse.cli.csv.CsvRows.Row;
 import io.lynse.cli.ingest.TimeValues.DateOrder;

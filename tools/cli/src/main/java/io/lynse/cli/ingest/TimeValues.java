@@ -1,8 +1,8 @@
 package io.lynse.cli.ingest;
 
-import static io.lynse.query.extract.EpochTimes.NONE;
+import static io.lynse.events.extract.EpochTimes.NONE;
 
-import io.lynse.query.extract.LineParser;
+import io.lynse.events.extract.LineParser;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.cli.query;
 
-import io.lynse.query.extract.ZoneNames;
+import io.lynse.events.extract.ZoneNames;
 
 import org.jspecify.annotations.Nullable;
 

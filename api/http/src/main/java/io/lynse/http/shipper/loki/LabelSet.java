@@ -1,10 +1,10 @@
 package io.lynse.http.shipper.loki;
 
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.TextSlice;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.PushedLabels;
-import io.lynse.query.extract.FieldExtractor;
 
 import java.util.Collections;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.lynse.http.shipper.loki;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.EventOrigin;
@@ -14,7 +15,6 @@ import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.Trait;
 import io.lynse.http.shipper.protocol.ShipperProtocol;
 import io.lynse.http.shipper.protocol.ShipperRoute;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

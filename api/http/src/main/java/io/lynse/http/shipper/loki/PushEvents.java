@@ -2,6 +2,11 @@ package io.lynse.http.shipper.loki;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestLimits;
@@ -9,11 +14,6 @@ import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.Tenant;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.limit.ParsePacer;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.PushedLabels;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

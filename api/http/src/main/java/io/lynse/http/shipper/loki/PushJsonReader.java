@@ -1,11 +1,11 @@
 package io.lynse.http.shipper.loki;
 
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.extract.LineParser;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.shipper.protocol.JsonOutline;
-import io.lynse.query.extract.EpochTimes;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
-import io.lynse.query.extract.LineParser;
 
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.lynse.http.shipper.loki;
 
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.PushedLabels;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
 
 import java.util.ArrayList;
 import java.util.List;

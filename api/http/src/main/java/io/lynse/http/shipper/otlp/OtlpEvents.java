@@ -4,6 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.extract.FieldExtractor;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestLimits;
@@ -11,11 +16,6 @@ import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.http.shipper.loki.ResourceLabels;
-import io.lynse.query.event.FieldType;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.extract.JsonSyntaxException;
-import io.lynse.query.extract.LineParser;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.lynse.http.shipper.otlp;
 
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.shipper.protocol.JsonOutline;
 import io.lynse.http.shipper.protocol.JsonOutline.ElementHandler;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
 

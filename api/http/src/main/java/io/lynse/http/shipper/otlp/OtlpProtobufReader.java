@@ -9,7 +9,7 @@ import static io.lynse.http.shipper.protocol.ProtobufFields.open;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.lynse.query.extract.JsonCursor;
+import io.lynse.events.extract.JsonCursor;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
 import io.opentelemetry.proto.common.v1.ArrayValue;

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
@@ -18,7 +19,6 @@ import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.Trait;
 import io.lynse.http.shipper.protocol.ShipperProtocol;
 import io.lynse.http.shipper.protocol.ShipperRoute;
-import io.lynse.query.extract.JsonSyntaxException;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 

@@ -1,9 +1,9 @@
 package io.lynse.http.shipper.protocol;
 
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.http.ingest.TextSlice;
 import io.lynse.http.limit.ParsePacer;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 
 import java.io.IOException;
 

@@ -1,7 +1,7 @@
 package io.lynse.query.logql.label;
 
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.ReadableText;
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.ReadableText;
 import io.lynse.query.expression.Row;
 
 import org.jspecify.annotations.Nullable;

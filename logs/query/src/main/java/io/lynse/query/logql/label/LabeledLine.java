@@ -1,9 +1,9 @@
 package io.lynse.query.logql.label;
 
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.event.LogEvent;
-import io.lynse.query.event.PushedLabels;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;

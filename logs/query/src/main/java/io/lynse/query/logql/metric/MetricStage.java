@@ -1,9 +1,9 @@
 package io.lynse.query.logql.metric;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Values;
 import io.lynse.query.logql.label.Labels;
 import io.lynse.query.logql.pipeline.LabelFilter;

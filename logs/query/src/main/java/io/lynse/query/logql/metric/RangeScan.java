@@ -1,8 +1,8 @@
 package io.lynse.query.logql.metric;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.event.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.logql.label.LabeledLine;

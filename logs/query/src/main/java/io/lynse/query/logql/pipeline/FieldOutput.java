@@ -1,6 +1,6 @@
 package io.lynse.query.logql.pipeline;
 
-import io.lynse.query.event.LogEvent;
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Labels;

@@ -1,6 +1,6 @@
 package io.lynse.query.logql.pipeline;
 
-import io.lynse.query.event.ReadableText;
+import io.lynse.events.model.ReadableText;
 import io.lynse.query.logql.label.LabeledLine;
 
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.lynse.query.logql.pipeline;
 
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.query.budget.QueryWork;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 import io.lynse.query.logql.label.LabeledLine;
 
 import org.jspecify.annotations.Nullable;

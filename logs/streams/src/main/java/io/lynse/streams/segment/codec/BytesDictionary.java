@@ -1,6 +1,6 @@
 package io.lynse.streams.segment.codec;
 
-import io.lynse.query.event.ByteWords;
+import io.lynse.events.model.ByteWords;
 
 import java.util.Arrays;
 

@@ -1,8 +1,0 @@
-/**
- * Alert rules on log queries. {@code RuleState} and {@code Outbox} decide, {@code RuleRunner}
- * executes their decisions for one rule, and {@code AlertLoop} runs the rules on the leader.
- */
-@NullMarked
-package io.lynse.maintenance.alert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package io.lynse.alerts;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One group of a rule's result that meets the condition, or a failure of the rule.
+ *
+ * @param labels the identity of the alert
+ * @param value the compared value in the last matching window; empty for a failure
+ * @param sinceMillis the end of the window in which the alert became pending, or began to fire
+ */
+public record Alert(
+        Map<String, String> labels,
+        Map<String, String> annotations,
+        String value,
+        boolean firing,
+        long sinceMillis) {
+    static final String NAME_LABEL = "alertname";
+    static final String SUMMARY = "summary";
+
+    public Alert {
+        labels = Collections.unmodifiableMap(new TreeMap<>(labels));
+        annotations = Collections.unmodifiableMap(new TreeMap<>(annotations));
+    }
+
+    /** Returns an alert about the rule itself. The rule's labels route it to the same receiver. */
+    static Alert about(AlertRule rule, String name, String summary, long sinceMillis) {
+        var labels = new HashMap<>(rule.labels());
+        labels.put(NAME_LABEL, name);
+        labels.put("rule", rule.name());
+        return new Alert(
+                labels,
+                Map.of(SUMMARY, AlertText.abridge(summary, AlertRule.ANNOTATION_CHARS_MAX)),
+                "",
+                true,
+                sinceMillis);
+    }
+
+    Alert withPhase(boolean fires, long millis) {
+        return new Alert(labels, annotations, value, fires, millis);
+    }
+
+    /** Returns a key that differs each time the same labels begin to fire. */
+    String occurrence() {
+        return fingerprint() + "@" + sinceMillis;
+    }
+
+    String fingerprint() {
+        var text = new StringBuilder();
+        labels.forEach(
+                (name, label) ->
+                        text.append(name)
+                                .append('=')
+                                .append(label.length())
+                                .append(':')
+                                .append(label));
+        return AlertText.hash(text.toString());
+    }
+}

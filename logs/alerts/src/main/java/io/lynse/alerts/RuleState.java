@@ -1,0 +1,255 @@
+package io.lynse.alerts;
+
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The state machine of one rule. All methods are pure.
+ *
+ * <p>Windows are evaluated in order, and alerts are timed by the ends of windows. A leader that
+ * resumes from an older state therefore reaches the same alerts, and progress without a transition
+ * need not be stored.
+ *
+ * @param saved the rule that the alerts belong to, or null if it is deleted or disabled
+ * @param cursorMillis the end of the last evaluated window
+ * @param failure fires while the rule cannot be evaluated completely
+ */
+record RuleState(
+        @Nullable SavedRule saved,
+        long cursorMillis,
+        List<Alert> alerts,
+        @Nullable Alert failure,
+        Outbox outbox) {
+    static final RuleState EMPTY = new RuleState(null, 0, List.of(), null, Outbox.EMPTY);
+    static final String FAILED = "LynseAlertRuleFailed";
+    static final String SKIPPED = "LynseAlertWindowsSkipped";
+    static final int ALERTS_MAX = 100;
+    static final int MISSED_WINDOWS_MAX = 2000;
+
+    /** Bounds the windows that a new leader evaluates again. */
+    private static final long CHECKPOINT_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    /** The times of two nodes can differ slightly, although both use the agreed time. */
+    private static final long CLOCK_SKEW_MILLIS_MAX = Duration.ofSeconds(10).toMillis();
+
+    /** The time of a transition, and the destinations of its notifications. */
+    record Context(long nowMillis, Set<Destination.Kind> recipients) {
+        Notification fired(Alert alert) {
+            return new Notification(alert, null, nowMillis, recipients);
+        }
+
+        Notification resolved(Alert alert, long endMillis) {
+            return new Notification(
+                    alert, Math.max(endMillis, alert.sinceMillis()), nowMillis, recipients);
+        }
+    }
+
+    RuleState {
+        alerts = List.copyOf(alerts);
+    }
+
+    AlertRule rule() {
+        return requireNonNull(saved).rule();
+    }
+
+    long nextEndMillis() {
+        return cursorMillis + rule().intervalMillis();
+    }
+
+    /** Returns the end of the newest window whose delay has passed. */
+    long latestEndMillis(long nowMillis) {
+        long limit = nowMillis - rule().delayMillis();
+        return limit - Math.floorMod(limit - cursorMillis, rule().intervalMillis());
+    }
+
+    boolean hasWork(long nowMillis) {
+        return saved != null
+                && (latestEndMillis(nowMillis) > cursorMillis || aheadOfClock(nowMillis));
+    }
+
+    private boolean aheadOfClock(long nowMillis) {
+        return cursorMillis > nowMillis + CLOCK_SKEW_MILLIS_MAX;
+    }
+
+    List<Alert> firing() {
+        return Stream.concat(alerts.stream().filter(Alert::firing), Stream.ofNullable(failure))
+                .toList();
+    }
+
+    /** Resolves everything if the rule has changed. */
+    RuleState withRule(@Nullable SavedRule next, Context context) {
+        if (Objects.equals(saved, next)) return this;
+        long cursor = next == null ? 0 : next.initialCursorMillis();
+        return new RuleState(next, cursor, List.of(), null, outbox)
+                .enqueue(
+                        firing().stream()
+                                .map(alert -> context.resolved(alert, cursorMillis))
+                                .toList(),
+                        context);
+    }
+
+    /**
+     * Limits the missed windows, and rewinds a cursor that a wrong clock has put in the future. The
+     * state does not show since when the clock was wrong, so the earlier windows are reported as a
+     * gap.
+     */
+    RuleState withBoundedBacklog(Context context) {
+        long latest = latestEndMillis(context.nowMillis());
+        if (aheadOfClock(context.nowMillis())) {
+            List<Alert> rewound =
+                    alerts.stream()
+                            .map(
+                                    alert ->
+                                            alert.withPhase(
+                                                    alert.firing(),
+                                                    Math.min(alert.sinceMillis(), latest)))
+                            .toList();
+            long cursor = latest - rule().intervalMillis();
+            String summary =
+                    "The clock was ahead, so the windows until %s were evaluated too early. Those that end after %s are evaluated again. Earlier ones may have missed events for as long as the clock was wrong."
+                            .formatted(
+                                    Instant.ofEpochMilli(cursorMillis),
+                                    Instant.ofEpochMilli(cursor));
+            return new RuleState(saved, cursor, rewound, failure, outbox)
+                    .reportGap(summary, cursor, context.nowMillis(), context);
+        }
+        long oldest = latest - MISSED_WINDOWS_MAX * rule().intervalMillis();
+        return cursorMillis >= oldest
+                ? this
+                : skipped(
+                        oldest,
+                        "more than " + MISSED_WINDOWS_MAX + " windows were missed",
+                        context);
+    }
+
+    /** Moves the cursor past windows without evaluating them, and reports the gap. */
+    RuleState skipped(long throughMillis, String reason, Context context) {
+        String summary =
+                "The windows that end from %s to %s were not evaluated: %s"
+                        .formatted(
+                                Instant.ofEpochMilli(nextEndMillis()),
+                                Instant.ofEpochMilli(throughMillis),
+                                reason);
+        return new RuleState(saved, throughMillis, alerts, failure, outbox)
+                .reportGap(summary, cursorMillis, throughMillis, context);
+    }
+
+    private RuleState reportGap(String summary, long fromMillis, long toMillis, Context context) {
+        Alert gap = Alert.about(rule(), SKIPPED, summary, fromMillis);
+        return enqueue(List.of(context.fired(gap), context.resolved(gap, toMillis)), context);
+    }
+
+    /**
+     * Applies the result of the next window.
+     *
+     * @param lagging whether the evaluations cannot keep up with the interval
+     */
+    RuleState evaluated(List<Alert> matches, boolean lagging, Context context) {
+        long end = nextEndMillis();
+        var unclaimed = new LinkedHashMap<Map<String, String>, Alert>();
+        matches.forEach(match -> unclaimed.put(match.labels(), match));
+        var active = new ArrayList<Alert>();
+        var notifications = new ArrayList<Notification>();
+        for (Alert alert : alerts) {
+            Alert match = unclaimed.remove(alert.labels());
+            if (match != null) active.add(match.withPhase(alert.firing(), alert.sinceMillis()));
+            else if (alert.firing()) notifications.add(context.resolved(alert, end));
+        }
+        unclaimed.values().stream().limit(ALERTS_MAX - active.size()).forEach(active::add);
+        for (int i = 0; i < active.size(); i++) {
+            Alert alert = active.get(i);
+            if (alert.firing() || end - alert.sinceMillis() < rule().forMillis()) continue;
+            active.set(i, alert.withPhase(true, end));
+            notifications.add(context.fired(active.get(i)));
+        }
+        RuleState next =
+                new RuleState(saved, end, active, failure, outbox).enqueue(notifications, context);
+        if (matches.size() > ALERTS_MAX)
+            return next.failed(
+                    rule(),
+                    "More than "
+                            + ALERTS_MAX
+                            + " groups meet the condition, and the rest have no alert. Group by"
+                            + " fewer values.",
+                    context);
+        if (lagging)
+            return next.failed(
+                    rule(),
+                    "The evaluations are behind schedule. Raise the interval, or shorten the"
+                            + " window.",
+                    context);
+        return next.recovered(context);
+    }
+
+    /** Records a failure. The cursor and the alerts stay as they are. */
+    RuleState failed(AlertRule rule, String reason, Context context) {
+        Alert alert = Alert.about(rule, FAILED, reason, context.nowMillis());
+        if (failure == null)
+            return withFailure(alert).enqueue(List.of(context.fired(alert)), context);
+        return withFailure(
+                new Alert(failure.labels(), alert.annotations(), "", true, failure.sinceMillis()));
+    }
+
+    RuleState recovered(Context context) {
+        if (failure == null) return this;
+        return withFailure(null)
+                .enqueue(List.of(context.resolved(failure, context.nowMillis())), context);
+    }
+
+    RuleState withFailure(@Nullable Alert alert) {
+        return new RuleState(saved, cursorMillis, alerts, alert, outbox);
+    }
+
+    RuleState withOutbox(Outbox next) {
+        return new RuleState(saved, cursorMillis, alerts, failure, next);
+    }
+
+    RuleState withoutExpiredNotifications(Context context) {
+        return outbox.queue().isEmpty() ? this : enqueue(List.of(), context);
+    }
+
+    private RuleState enqueue(List<Notification> notifications, Context context) {
+        return withOutbox(outbox.add(notifications, firing(), context.nowMillis()));
+    }
+
+    /** Returns whether nothing remains to evaluate or to deliver. */
+    boolean finished() {
+        return saved == null && failure == null && outbox.queue().isEmpty();
+    }
+
+    /**
+     * Returns whether this state must replace the stored one. New values and messages alone do not
+     * count.
+     */
+    boolean supersedes(RuleState stored) {
+        return !Objects.equals(saved, stored.saved)
+                || !outbox.equals(stored.outbox)
+                || (failure == null) != (stored.failure == null)
+                || Math.abs(cursorMillis - stored.cursorMillis) >= CHECKPOINT_MILLIS
+                || !phases().equals(stored.phases());
+    }
+
+    private List<Alert> phases() {
+        return alerts.stream()
+                .map(
+                        alert ->
+                                new Alert(
+                                        alert.labels(),
+                                        Map.of(),
+                                        "",
+                                        alert.firing(),
+                                        alert.sinceMillis()))
+                .toList();
+    }
+}

@@ -1,0 +1,50 @@
+package io.lynse.events.extract;
+
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.LogEvent;
+
+/** Converts a JSON object to fields, and joins nested names with dots. */
+final class JsonFlattener {
+    private static final byte[] NO_PATH = new byte[0];
+
+    private final JsonCursor json;
+    private final LogEvent event;
+    private byte[] path = NO_PATH;
+
+    JsonFlattener(JsonCursor json, LogEvent event) {
+        this.json = json;
+        this.event = event;
+    }
+
+    /** Reads an object whose members are named by the first {@code prefix} bytes of the path. */
+    void readObject(int prefix) {
+        for (json.beginObject(); json.nextMember(); ) {
+            json.removeAnsi();
+            int length = prefix + json.textLength();
+            JsonCursor.Kind kind = json.peek();
+            if (kind == JsonCursor.Kind.NULL
+                    || length == 0
+                    || length > FieldExtractor.NAME_BYTES_MAX) {
+                json.readValue();
+            } else if (kind == JsonCursor.Kind.OBJECT) {
+                appendName(prefix)[length] = '.';
+                readObject(length + 1);
+            } else {
+                String name =
+                        prefix == 0
+                                ? json.name()
+                                : FieldNameCache.get(appendName(prefix), 0, length);
+                FieldType type = json.readValue();
+                json.removeAnsi();
+                FieldExtractor.put(
+                        event, name, type, json.textBytes(), json.textOffset(), json.textLength());
+            }
+        }
+    }
+
+    private byte[] appendName(int prefix) {
+        if (path.length == 0) path = new byte[FieldExtractor.NAME_BYTES_MAX + 1];
+        System.arraycopy(json.textBytes(), json.textOffset(), path, prefix, json.textLength());
+        return path;
+    }
+}

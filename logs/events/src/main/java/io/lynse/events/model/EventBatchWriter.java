@@ -1,0 +1,158 @@
+package io.lynse.events.model;
+
+import io.lynse.wire.Varints;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Encodes events in the format of {@link EventBatch}. Not thread-safe. */
+public final class EventBatchWriter {
+    private static final int VARINT_BYTES_MAX = 5;
+    private static final int RECENT_NAMES_MAX = 32;
+
+    private final Map<String, Integer> nameIndexes = new HashMap<>();
+    private final Output names = new Output();
+    private final Output events = new Output();
+
+    /** The first names of the previous event and their indexes, which the next usually repeats. */
+    private final @Nullable String[] recentNames = new String[RECENT_NAMES_MAX];
+
+    private final int[] recentIndexes = new int[RECENT_NAMES_MAX];
+    private int count;
+
+    public EventBatchWriter add(LogEvent event) {
+        events.reserve(Long.BYTES + 2 * VARINT_BYTES_MAX + event.rawLength());
+        events.putLong(event.timeNanos());
+        events.putVarint(event.rawLength());
+        events.put(event.rawBytes(), event.rawOffset(), event.rawLength());
+        events.putVarint(event.fieldCount());
+        for (int i = 0; i < event.fieldCount(); i++) addField(event, i);
+        count++;
+        return this;
+    }
+
+    private void addField(LogEvent event, int position) {
+        LogEvent.Field field = event.field(position);
+        int offset = event.offsetInRaw(field);
+        int flags = (offset >= 0 ? EventBatch.IN_RAW : 0) | field.type().code();
+        events.reserve(3 * VARINT_BYTES_MAX + field.length());
+        events.putVarint((nameIndex(position, field.name()) << EventBatch.TAG_BITS) | flags);
+        events.putVarint(field.length());
+        if (offset >= 0) {
+            events.putVarint(offset);
+        } else {
+            events.put(field.bytes(), field.offset(), field.length());
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    private int nameIndex(int position, String name) {
+        if (position >= RECENT_NAMES_MAX) return nameIndex(name);
+        if (recentNames[position] != name) {
+            recentNames[position] = name;
+            recentIndexes[position] = nameIndex(name);
+        }
+        return recentIndexes[position];
+    }
+
+    private int nameIndex(String name) {
+        Integer known = nameIndexes.get(name);
+        if (known != null) return known;
+        byte[] text = name.getBytes(StandardCharsets.UTF_8);
+        names.reserve(VARINT_BYTES_MAX + text.length);
+        names.putVarint(text.length);
+        names.put(text, 0, text.length);
+        nameIndexes.put(name, nameIndexes.size());
+        return nameIndexes.size() - 1;
+    }
+
+    public int count() {
+        return count;
+    }
+
+    /** Returns the number of distinct field names. */
+    public int nameCount() {
+        return nameIndexes.size();
+    }
+
+    /** Returns the size of the batch so far, without its two counts. */
+    public int size() {
+        return names.size() + events.size();
+    }
+
+    /** Returns the exact size of the batch so far. */
+    public int encodedBytes() {
+        return varint(nameCount()).size() + varint(count).size() + size();
+    }
+
+    /** Writes the batch at the buffer's position, and advances the position. */
+    public void writeTo(ByteBuffer target) {
+        varint(nameCount()).writeTo(target);
+        names.writeTo(target);
+        varint(count).writeTo(target);
+        events.writeTo(target);
+    }
+
+    public byte[] toBytes() {
+        var batch = new byte[encodedBytes()];
+        writeTo(ByteBuffer.wrap(batch));
+        return batch;
+    }
+
+    private static Output varint(int value) {
+        var out = new Output();
+        out.reserve(VARINT_BYTES_MAX);
+        out.putVarint(value);
+        return out;
+    }
+
+    /** A list of blocks, so that growing copies nothing. The caller reserves space before a put. */
+    private static final class Output {
+        private static final int BLOCK_BYTES_MAX = 64 << 10;
+
+        private final List<ByteBuffer> fullBlocks = new ArrayList<>();
+        private int fullBlocksSize;
+        private byte[] bytes = new byte[128];
+        private int size;
+
+        int size() {
+            return fullBlocksSize + size;
+        }
+
+        void writeTo(ByteBuffer target) {
+            for (ByteBuffer block : fullBlocks) target.put(block.duplicate());
+            target.put(bytes, 0, size);
+        }
+
+        void reserve(int more) {
+            if (size + more > bytes.length) startBlock(more);
+        }
+
+        private void startBlock(int bytesMin) {
+            fullBlocks.add(ByteBuffer.wrap(bytes, 0, size));
+            fullBlocksSize += size;
+            size = 0;
+            bytes = new byte[Math.max(bytesMin, Math.min(BLOCK_BYTES_MAX, fullBlocksSize))];
+        }
+
+        void putLong(long value) {
+            ByteWords.set(bytes, size, value);
+            size += Long.BYTES;
+        }
+
+        void putVarint(int value) {
+            size = Varints.write(bytes, size, value);
+        }
+
+        void put(byte[] source, int offset, int length) {
+            System.arraycopy(source, offset, bytes, size, length);
+            size += length;
+        }
+    }
+}

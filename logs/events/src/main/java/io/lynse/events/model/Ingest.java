@@ -1,0 +1,45 @@
+package io.lynse.events.model;
+
+import io.lynse.model.IdempotencyKey;
+import io.lynse.model.LogSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * The parsed events of one request.
+ *
+ * @param arrivalMillis when the request arrived; retention is measured from this time
+ * @param key the source of the write ids, so attempts with the same key store each part once
+ * @param digest identifies the request's content if the client chose the key, and is otherwise 0
+ * @param partial whether to store events even if another group of the request is known to be down
+ */
+public record Ingest(
+        List<IngestPart> parts,
+        long arrivalMillis,
+        IdempotencyKey key,
+        long digest,
+        boolean partial) {
+    public boolean hasClientKey() {
+        return digest != 0;
+    }
+
+    /**
+     * Returns the raw bytes at which this request seals a block. An entry has one value for all its
+     * streams, so size rules lower it only if every stream has one.
+     *
+     * @param settings null if none are recorded
+     */
+    public long blockBytesMax(long configured, @Nullable LogSettings settings, int groupCount) {
+        if (settings == null || settings.rules().isEmpty()) return configured;
+        return parts.stream()
+                .flatMap(part -> part.streams().stream())
+                .map(IngestPart.StreamEvents::stream)
+                .distinct()
+                .mapToLong(
+                        stream -> Math.min(configured, settings.blockBytesMax(stream, groupCount)))
+                .max()
+                .orElse(configured);
+    }
+}

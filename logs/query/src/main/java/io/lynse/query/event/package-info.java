@@ -1,5 +1,0 @@
-/** Log events, and the binary batch format in which they are sent and logged. */
-@NullMarked
-package io.lynse.query.event;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.lynse</groupId>
+    <artifactId>lynse</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>lynse-vector-embeddings</artifactId>
+  <description>The client that turns text into vectors through an embeddings endpoint</description>
+
+  <dependencies>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-config</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
+  </dependencies>
+</project>

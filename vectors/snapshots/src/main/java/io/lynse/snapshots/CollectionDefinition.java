@@ -1,0 +1,35 @@
+package io.lynse.snapshots;
+
+import io.lynse.model.CollectionProperties;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Everything about a collection except its name, rows and blobs. */
+record CollectionDefinition(
+        CollectionSpec spec,
+        @Nullable IndexMode indexMode,
+        IndexParameters indexParameters,
+        List<VectorField> vectorFields,
+        CollectionProperties properties) {
+    /** Returns the size of one stored main vector. */
+    int vectorBytes() {
+        return spec.dimension() * spec.elementType().bytes();
+    }
+
+    /**
+     * Returns the size of a row with a vector in every field, as the collection limit counts it.
+     */
+    long rowVectorBytes() {
+        long bytes = vectorBytes();
+        for (VectorField field : vectorFields) {
+            bytes += (long) field.dimension() * field.elementType().bytes();
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,136 @@
+package io.lynse.snapshots;
+
+import io.lynse.backend.Backend;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.Deadline;
+import io.lynse.model.ElementType;
+import io.lynse.model.Rows;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowCursor;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+
+/** Iterates over rows of a collection in insertion order, and holds one page at a time. */
+final class RowScan {
+    private static final int PAGE_BYTES = 8 << 20;
+    private static final int PAGE_ROWS_MAX = 16_384;
+
+    /** The size of fields is unknown before the first page. */
+    private static final int FIRST_PAGE_ROWS = 64;
+
+    /** What is read of each row. */
+    enum Detail {
+        ID,
+        EVERYTHING
+    }
+
+    record Item(RowCursor position, PortableRow row) {}
+
+    private final Backend backend;
+    private final BackendCalls calls;
+    private final CollectionInfo collection;
+    private final RowScope scope;
+    private final Detail detail;
+    private final ArrayDeque<Item> page = new ArrayDeque<>();
+    private @Nullable RowCursor after;
+    private boolean hasMore = true;
+    private int limit = FIRST_PAGE_ROWS;
+
+    RowScan(
+            Backend backend,
+            BackendCalls calls,
+            CollectionInfo collection,
+            RowScope.Tombstones tombstones,
+            Detail detail) {
+        this.backend = backend;
+        this.calls = calls;
+        this.collection = collection;
+        this.scope = new RowScope(null, tombstones);
+        this.detail = detail;
+    }
+
+    /** Returns the next row, or null after the last one. */
+    @Nullable Item next() {
+        fill();
+        return page.poll();
+    }
+
+    /** Skips the rows before a position, and returns whether a row is at that position. */
+    boolean advanceTo(RowCursor position) {
+        while (true) {
+            fill();
+            Item first = page.peek();
+            if (first == null) return false;
+            int order = first.position().compareTo(position);
+            if (order >= 0) return order == 0;
+            page.remove();
+        }
+    }
+
+    private void fill() {
+        while (page.isEmpty() && hasMore) {
+            try {
+                calls.run(this::readPage);
+            } catch (LynseException failed) {
+                if (limit == 1 || !(failed.error() instanceof LynseError.PayloadTooLarge)) {
+                    throw failed;
+                }
+                limit = Math.max(1, limit / 4);
+            }
+        }
+    }
+
+    private void readPage(RequestMemory memory, Deadline deadline) {
+        boolean withData = detail != Detail.ID;
+        var request = new PageRequest(scope, after, limit, withData, withData, withData);
+        RowPage read =
+                backend.filters()
+                        .readPage(
+                                collection.name(),
+                                request,
+                                memory,
+                                BackendCalls.strong(),
+                                deadline);
+        Rows rows = read.rows();
+        long bytes = 1;
+        for (int i = 0; i < rows.size(); i++) {
+            var row =
+                    new PortableRow(
+                            rows.ids().get(i),
+                            withData ? encode(rows.vectors().row(i)) : new byte[0],
+                            rows.fields().get(i),
+                            false,
+                            read.attachments().isEmpty()
+                                    ? RowAttachments.NONE
+                                    : read.attachments().get(i));
+            page.add(new Item(new RowCursor(rows.stamps()[i], row.id()), row));
+            bytes += row.bytes();
+        }
+        after = read.next();
+        hasMore = after != null;
+        limit = Math.clamp((long) PAGE_BYTES * rows.size() / bytes, 1, PAGE_ROWS_MAX);
+    }
+
+    /** Encodes a vector in the stored element type. This is exact, because reads only widen it. */
+    private byte[] encode(float[] vector) {
+        ElementType type = collection.elementType();
+        var out = ByteBuffer.allocate(vector.length * type.bytes()).order(ByteOrder.LITTLE_ENDIAN);
+        switch (type) {
+            case FLOAT32 -> out.asFloatBuffer().put(vector);
+            case FLOAT16 -> {
+                for (float element : vector) out.putShort(Float.floatToFloat16(element));
+            }
+        }
+        return out.array();
+    }
+}

@@ -1,0 +1,73 @@
+package io.lynse.snapshots;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Names;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+
+/** The directory below which all snapshots and exports must lie. It is created on first use. */
+public final class SnapshotRoot {
+    private final Path root;
+
+    public SnapshotRoot(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    /** Returns the root for the limited keys of a database, which must not reach other files. */
+    public SnapshotRoot forLimitedKeys(String database) {
+        return new SnapshotRoot(root.resolve("limited-keys").resolve(Names.database(database)));
+    }
+
+    /**
+     * Resolves a path from a request. The path need not exist.
+     *
+     * @param kind {@code snapshot} or {@code export}
+     * @throws LynseException InvalidArgument if the path does not lie below the root
+     */
+    public SnapshotLocation locate(String kind, String given) {
+        String field = kind + "_path";
+        if (given.isBlank()) throw invalid(field, field + " cannot be empty");
+        return new SnapshotLocation(this, kind, given, confine(field, root, given, field));
+    }
+
+    /**
+     * Resolves a path against a directory, and returns it without symbolic links.
+     *
+     * @param subject what the error message calls the path
+     */
+    Path confine(String field, Path directory, String given, String subject) {
+        String rule = " must lie below --snapshot-root (" + root + "): " + given;
+        try {
+            Path realRoot = withoutLinks(root);
+            Path path = withoutLinks(directory.resolve(given).normalize());
+            if (path.startsWith(realRoot) && !path.equals(realRoot)) return path;
+            throw invalid(field, subject + rule);
+        } catch (InvalidPathException | IOException unresolvable) {
+            throw invalid(field, subject + " is not a valid path or is a broken link, and" + rule);
+        }
+    }
+
+    /** Resolves the links in the part of the path that exists. */
+    private static Path withoutLinks(Path path) throws IOException {
+        Path existing = path;
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+            existing = existing.getParent();
+            if (existing == null) return path;
+        }
+        return existing.toRealPath().resolve(existing.relativize(path));
+    }
+
+    static LynseException invalid(String field, String reason) {
+        return new LynseException(LynseError.invalid(field, "Invalid argument: " + reason));
+    }
+
+    @Override
+    public String toString() {
+        return root.toString();
+    }
+}

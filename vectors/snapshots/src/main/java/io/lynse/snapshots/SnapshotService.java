@@ -1,0 +1,296 @@
+package io.lynse.snapshots;
+
+import io.lynse.backend.Backend;
+import io.lynse.backend.CatalogOperations;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.AliasChange;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Writes and loads snapshots and exports. A load verifies its whole source before it changes
+ * anything. If it fails later, it drops what it has created.
+ */
+public final class SnapshotService {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotService.class);
+
+    private final Backend backend;
+    private final CatalogOperations catalog;
+    private final BackendCalls calls;
+    private final SnapshotSettings settings;
+    private final Function<Object, byte[]> json;
+    private final SnapshotAdmission admission = new SnapshotAdmission();
+
+    /**
+     * Creates the service.
+     *
+     * @param json encodes a row of an export as the API's responses do
+     */
+    public SnapshotService(
+            Backend backend,
+            BackendCalls calls,
+            SnapshotSettings settings,
+            Function<Object, byte[]> json) {
+        this.json = json;
+        this.backend = backend;
+        this.catalog = backend.catalog();
+        this.calls = calls;
+        this.settings = settings;
+    }
+
+    /** Returns whether no snapshot, restore, export or import is running in this process. */
+    public boolean isIdle() {
+        return admission.isIdle();
+    }
+
+    public void snapshotCollection(CollectionName name, SnapshotLocation target) {
+        requireComplete(name);
+        snapshot(SnapshotManifest.COLLECTION, List.of(name), target);
+    }
+
+    public void snapshotDatabase(String database, SnapshotLocation target) {
+        requireDatabase(database);
+        List<CollectionInfo> collections = catalog.listCollections(database);
+        collections.forEach(RestoreMarker::requireComplete);
+        snapshot(
+                SnapshotManifest.DATABASE,
+                collections.stream().map(CollectionInfo::name).toList(),
+                target);
+    }
+
+    /** Returns the aliases of a database, which its snapshot does not contain. */
+    public List<String> omittedAliases(String database) {
+        return List.copyOf(catalog.listAliases(database).keySet());
+    }
+
+    private void snapshot(String kind, List<CollectionName> names, SnapshotLocation target) {
+        write(
+                target,
+                directory -> {
+                    var members = new ArrayList<SnapshotManifest.Member>();
+                    for (CollectionName name : names) {
+                        String file = "collection-" + members.size() + ".data";
+                        members.add(SnapshotDataFile.write(open(name), directory, file));
+                    }
+                    new SnapshotManifest(kind, members).write(directory);
+                });
+    }
+
+    public void exportCollection(CollectionName name, SnapshotLocation target) {
+        requireComplete(name);
+        write(target, directory -> ExportFiles.write(open(name), directory, json));
+    }
+
+    private void write(SnapshotLocation target, StagedDirectory.Content content) {
+        admission.run(() -> StagedDirectory.write(target, content));
+    }
+
+    private LiveCollection open(CollectionName name) {
+        var collection = new LiveCollection(backend, calls, name);
+        requireComplete(name); // a restore may have started since the request was checked
+        return collection;
+    }
+
+    private void requireComplete(CollectionName name) {
+        RestoreMarker.requireComplete(catalog.describeCollection(name));
+        RestoreMarker.ofDatabase(catalog, name.database()).requireAbsent();
+        RestoreMarker.ofCollection(catalog, name).requireAbsent();
+    }
+
+    public void restoreCollection(CollectionName name, SnapshotLocation from, boolean overwrite) {
+        loadCollection(
+                name,
+                from,
+                overwrite,
+                () ->
+                        new SnapshotDataFile(
+                                from,
+                                SnapshotManifest.read(from, SnapshotManifest.COLLECTION)
+                                        .collections()
+                                        .getFirst()));
+    }
+
+    public void importCollection(CollectionName name, SnapshotLocation from, boolean overwrite) {
+        loadCollection(name, from, overwrite, () -> new ExportFiles(from));
+    }
+
+    private void loadCollection(
+            CollectionName name,
+            SnapshotLocation from,
+            boolean overwrite,
+            Supplier<CollectionSource> files) {
+        admission.runExclusively(
+                name.toString(),
+                () -> {
+                    requireDatabase(name.database());
+                    from.requireDirectory();
+                    requireReplaceable(name, overwrite);
+                    CollectionSource source = files.get();
+                    verify(source, from);
+                    requireReplaceable(name, overwrite); // verification can take minutes
+                    RestoreMarker marker = RestoreMarker.ofCollection(catalog, name);
+                    marker.create(calls.deadline());
+                    try {
+                        new CollectionLoader(backend, calls, name, source).load();
+                    } catch (RuntimeException failed) {
+                        throw rollBack(
+                                "collection " + name,
+                                marker,
+                                failed,
+                                () -> {
+                                    catalog.dropCollection(name, calls.deadline());
+                                    marker.remove(calls.deadline());
+                                });
+                    }
+                    finish(marker);
+                });
+    }
+
+    public void restoreDatabase(String database, SnapshotLocation from, boolean overwrite) {
+        admission.runExclusively(
+                database,
+                () -> {
+                    from.requireDirectory();
+                    requireReplaceable(database, overwrite);
+                    var sources = new LinkedHashMap<CollectionName, CollectionSource>();
+                    for (var member :
+                            SnapshotManifest.read(from, SnapshotManifest.DATABASE).collections()) {
+                        sources.put(
+                                new CollectionName(database, member.name()),
+                                new SnapshotDataFile(from, member));
+                    }
+                    sources.values().forEach(source -> verify(source, from));
+                    requireReplaceable(database, overwrite);
+                    replaceDatabase(database, sources);
+                });
+    }
+
+    private void replaceDatabase(String database, Map<CollectionName, CollectionSource> sources) {
+        RestoreMarker marker = RestoreMarker.ofDatabase(catalog, database);
+        if (sources.containsKey(marker.name())) {
+            throw SnapshotRoot.invalid(
+                    "snapshot_path",
+                    "the snapshot has a collection with the reserved name "
+                            + marker.name().collection());
+        }
+        // The database is emptied and not dropped, so that the marker precedes every change.
+        catalog.createDatabase(database, false, calls.deadline());
+        marker.create(calls.deadline());
+        try {
+            for (CollectionInfo old : catalog.listCollections(database)) {
+                if (old.name().equals(marker.name())) continue;
+                calls.run((_, deadline) -> catalog.dropCollection(old.name(), deadline));
+            }
+            sources.forEach(
+                    (name, source) -> new CollectionLoader(backend, calls, name, source).load());
+        } catch (RuntimeException failed) {
+            throw rollBack(
+                    "database " + database,
+                    marker,
+                    failed,
+                    () -> catalog.dropDatabase(database, calls.deadline()));
+        }
+        finish(marker);
+    }
+
+    private void finish(RestoreMarker marker) {
+        try {
+            calls.run((_, deadline) -> marker.remove(deadline));
+        } catch (LynseException failed) {
+            throw failed.afterCompletedStep(
+                    "the data is complete, but the marker collection "
+                            + marker.name()
+                            + " must still be dropped");
+        }
+    }
+
+    private void verify(CollectionSource source, SnapshotLocation from) {
+        long rows = source.rowCount();
+        requireWithin(from, "vector count", rows, "max_collection_vectors", settings.vectorsMax());
+        requireWithin(
+                from,
+                "vector bytes",
+                rows * source.definition().rowVectorBytes(),
+                "max_collection_vector_bytes",
+                settings.vectorBytesMax());
+        source.verify(calls);
+        // The load would detect an outdated node only after it has dropped the target.
+        if (source instanceof SnapshotDataFile) {
+            backend.vectorFields().requireSupport(calls.deadline());
+        }
+        // Extended rows need the same format level as properties.
+        if (!source.definition().properties().isEmpty()
+                || (source instanceof SnapshotDataFile data && data.hasExtendedRows()))
+            catalog.requirePropertySupport(calls.deadline());
+    }
+
+    private static void requireWithin(
+            SnapshotLocation from, String what, long value, String limit, long max) {
+        if (max > 0 && value > max) {
+            throw from.invalid(
+                    "collection %s %d would exceed server %s %d"
+                            .formatted(what, value, limit, max));
+        }
+    }
+
+    /** Drops the partial data, and returns an error that says what remains. */
+    private static LynseException rollBack(
+            String target, RestoreMarker marker, RuntimeException cause, Runnable drop) {
+        String outcome =
+                "It was dropped, including any data that it had before. Repeat the request.";
+        try {
+            drop.run();
+        } catch (RuntimeException dropFailed) {
+            cause.addSuppressed(dropFailed);
+            outcome =
+                    "It is incomplete and could not be dropped, as the collection %s shows. Repeat the request with overwrite."
+                            .formatted(marker.name());
+        }
+        log.atWarn().addKeyValue("target", target).setCause(cause).log("restore or import failed");
+        // Errors such as InvalidArgument and Unavailable promise that nothing was changed.
+        if (!(cause instanceof LynseException failed)
+                || failed.error() instanceof LynseError.Internal) {
+            return new LynseException(
+                    new LynseError.Internal(
+                            "loading %s failed with an internal error. %s"
+                                    .formatted(target, outcome)),
+                    cause);
+        }
+        return new LynseException(
+                new LynseError.Conflict(
+                        "loading %s failed (%s). %s"
+                                .formatted(target, cause.getMessage(), outcome)),
+                cause);
+    }
+
+    private void requireDatabase(String database) {
+        if (!catalog.databaseExists(database)) {
+            throw new LynseException(new LynseError.NotFound("database", database));
+        }
+    }
+
+    private void requireReplaceable(CollectionName name, boolean overwrite) {
+        if (!catalog.resolve(name).equals(name))
+            throw new LynseException(AliasChange.nameIsAlias(name));
+        if (!overwrite && catalog.collectionExists(name)) {
+            throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
+        }
+    }
+
+    private void requireReplaceable(String database, boolean overwrite) {
+        if (!overwrite && catalog.databaseExists(database)) {
+            throw SnapshotRoot.invalid("database_name", "database already exists: " + database);
+        }
+    }
+}
