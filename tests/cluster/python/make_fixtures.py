@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the data directories that the compatibility tests open. See docs/reference/compatibility.md.
+"""Writes the data directories that the compatibility tests open. See tests/cluster/RELEASED.md.
 
 Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
