@@ -3,7 +3,7 @@
  * into effects. It uses no threads, clocks, sockets or files.
  *
  * <p>Comments cite the numbered rules of docs/internals/replication-model.md.
- * docs/internals/replication.md maps each rule to its code and test.
+ * docs/internals/replication.md gives the rules that the model omits.
  */
 @NullMarked
 package io.lynse.shard.replication;
