@@ -1,14 +1,18 @@
 package io.lynse.engine.fieldindex;
 
+import io.lynse.model.change.KeyPath;
+import io.lynse.model.change.KeyPath.Every;
+import io.lynse.model.change.KeyPath.Index;
+import io.lynse.model.change.KeyPath.Key;
+import io.lynse.model.change.KeyPath.Segment;
+import io.lynse.model.filter.PathSyntax;
+
 import org.jspecify.annotations.Nullable;
 
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The path of a typed filter operator, such as {@code a[].b}. Unlike a {@link FieldPath}, it can
@@ -16,27 +20,14 @@ import java.util.regex.Pattern;
  * dotted name does not take precedence.
  *
  * @param root the first key
+ * @param steps the later segments, without the length limit of a {@link KeyPath}
  */
-public record ElementPath(String root, List<Step> steps) {
+public record ElementPath(String root, List<Segment> steps) {
 
     /** Represents a key that an object does not have. */
     public static final Object MISSING = new Object();
 
-    private static final String KEY = "(?:([\\p{IsAlphabetic}\\p{N}_-]++)|\"([^\"\\\\]*+)\")";
-    private static final Pattern ROOT = Pattern.compile(KEY);
-    private static final Pattern STEP = Pattern.compile("\\." + KEY + "|\\[([0-9]*+)]");
-    private static final BigInteger POSITION_MAX = BigInteger.valueOf(Integer.MAX_VALUE);
-
     private static final int BYTES_PER_STEP = 64;
-
-    /** One step after the first key. */
-    public sealed interface Step {}
-
-    private record Key(String name) implements Step {}
-
-    private record Position(int index) implements Step {}
-
-    private record EachElement() implements Step {}
 
     public ElementPath {
         steps = List.copyOf(steps);
@@ -44,40 +35,24 @@ public record ElementPath(String root, List<Step> steps) {
 
     /** Parses a path. Returns null if the text is not a path. */
     public static @Nullable ElementPath parse(String text) {
-        Matcher matcher = ROOT.matcher(text);
-        if (!matcher.lookingAt()) return null;
-        String root = key(matcher);
-        var steps = new ArrayList<Step>();
-        for (int at = matcher.end(); at < text.length(); at = matcher.end()) {
-            if (!matcher.usePattern(STEP).region(at, text.length()).lookingAt()) return null;
-            String digits = matcher.group(3);
-            if (digits == null) {
-                steps.add(new Key(key(matcher)));
-            } else if (digits.isEmpty()) {
-                steps.add(new EachElement());
-            } else {
-                steps.add(new Position(new BigInteger(digits).min(POSITION_MAX).intValue()));
-            }
-        }
-        return new ElementPath(root, steps);
-    }
-
-    private static String key(Matcher matcher) {
-        return matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
+        List<Segment> segments = PathSyntax.parse(text);
+        if (segments == null) return null;
+        String root = ((Key) segments.getFirst()).name();
+        return new ElementPath(root, segments.subList(1, segments.size()));
     }
 
     /** Returns this path with a final {@code []}, unless it already has one. */
     public ElementPath intoArray() {
-        if (!steps.isEmpty() && steps.getLast() instanceof EachElement) return this;
+        if (!steps.isEmpty() && steps.getLast() instanceof Every) return this;
         var longer = new ArrayList<>(steps);
-        longer.add(new EachElement());
+        longer.add(new Every());
         return new ElementPath(root, longer);
     }
 
     /** Returns the number of key characters plus the number of steps. */
     public int length() {
         int length = root.length();
-        for (Step step : steps)
+        for (Segment step : steps)
             length += 1 + (step instanceof Key(String name) ? name.length() : 0);
         return length;
     }
@@ -118,19 +93,19 @@ public record ElementPath(String root, List<Step> steps) {
         return elements;
     }
 
-    private static void descend(@Nullable Object value, Step step, List<@Nullable Object> into) {
+    private static void descend(@Nullable Object value, Segment step, List<@Nullable Object> into) {
         switch (step) {
             case Key(String name) -> {
                 if (value instanceof Map<?, ?> object && object.containsKey(name)) {
                     into.add(object.get(name));
                 }
             }
-            case Position(int index) -> {
+            case Index(int index) -> {
                 if (value instanceof List<?> array && index < array.size()) {
                     into.add(array.get(index));
                 }
             }
-            case EachElement() -> {
+            case Every() -> {
                 if (value instanceof List<?> array) into.addAll(array);
             }
         }
