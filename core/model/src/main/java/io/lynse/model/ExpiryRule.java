@@ -2,14 +2,23 @@ package io.lynse.model;
 
 import static io.lynse.model.CollectionProperties.EXPIRE_AFTER;
 import static io.lynse.model.CollectionProperties.EXPIRE_FIELD;
+import static io.lynse.model.filter.FilterTerm.all;
+import static io.lynse.model.filter.FilterTerm.any;
+import static io.lynse.model.filter.FilterTerm.call;
+import static io.lynse.model.filter.FilterTerm.not;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.change.KeyPath;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 import io.lynse.text.Quantities;
 
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -85,72 +94,86 @@ public record ExpiryRule(String field, Duration after) {
         Instant cutoff =
                 after.toSeconds() < now.getEpochSecond() ? now.minus(after) : Instant.EPOCH;
         Instant inEveryZone = cutoff.minus(ZONE_LAG_MAX);
-        String numbers = numberBefore(Math.min(cutoff.toEpochMilli(), SECONDS_LIMIT * 1000));
+        FilterTerm numbers = numberBefore(Math.min(cutoff.toEpochMilli(), SECONDS_LIMIT * 1000));
+        FilterTerm hasClock = call(TypedOperator.ANY_SUBSTRING, path(), Operand.of(":"));
         // The first clause uses indexes, so the other clauses see only candidates.
-        return new Condition(
-                "(%s OR %s) AND %s AND (%s OR %s OR %s OR (%s AND any_substring('%s', ':')))"
-                        .formatted(
-                                numbers,
-                                timeBefore(cutoff),
-                                isNotArray(),
+        return all(
+                        any(numbers, timeBefore(cutoff)),
+                        isNotArray(),
+                        any(
                                 numbers,
                                 timeBefore(inEveryZone.minus(Duration.ofDays(1))),
                                 hasOffset(),
-                                timeBefore(inEveryZone),
-                                path()));
+                                all(timeBefore(inEveryZone), hasClock)))
+                .toCondition();
     }
 
     /** Matches the rows whose field is missing or null. */
     public Condition missing() {
-        return new Condition(path() + " IS NULL");
+        return isMissing().toCondition();
     }
 
     /** Matches the rows whose field has a value that never expires. */
     public Condition invalid() {
-        return new Condition(
-                "%s IS NOT NULL AND NOT ((%s OR %s) AND %s)"
-                        .formatted(
-                                path(),
-                                numberBefore(SECONDS_LIMIT * 1000),
-                                isTime(),
-                                isNotArray()));
+        FilterTerm isValid = all(any(numberBefore(SECONDS_LIMIT * 1000), isTime()), isNotArray());
+        return all(not(isMissing()), not(isValid)).toCondition();
     }
 
     /** Matches the rows that expire late, because their time zone is unknown. */
     public Condition withoutOffset() {
-        return new Condition(
-                "%s AND %s AND NOT (%s)".formatted(isTime(), isNotArray(), hasOffset()));
+        return all(isTime(), isNotArray(), not(hasOffset())).toCondition();
     }
 
-    private String numberBefore(long millis) {
-        return "any_range('%s', '>=', %s, '<', %s) OR any_range('%s', '>=', %s, '<', %s)"
-                .formatted(
-                        path(),
-                        SECONDS_MIN,
-                        BigDecimal.valueOf(millis, 3).toPlainString(),
-                        path(),
-                        SECONDS_MIN * 1000,
-                        millis);
+    private FilterTerm numberBefore(long millis) {
+        return any(
+                inRange(
+                        TypedOperator.ANY_RANGE,
+                        Operand.of(SECONDS_MIN),
+                        Operand.of(BigDecimal.valueOf(millis, 3))),
+                inRange(
+                        TypedOperator.ANY_RANGE,
+                        Operand.of(SECONDS_MIN * 1000),
+                        Operand.of(millis)));
     }
 
-    private String timeBefore(Instant limit) {
-        return "any_datetime('%s', '>=', '%s', '<', '%s')".formatted(path(), TIME_MIN, limit);
+    private FilterTerm timeBefore(Instant limit) {
+        return inRange(
+                TypedOperator.ANY_DATETIME, Operand.of(TIME_MIN), Operand.of(limit.toString()));
     }
 
-    private String isTime() {
-        return "any_datetime('%s', '>=', '%s')".formatted(path(), TIME_MIN);
+    private FilterTerm inRange(TypedOperator operator, Operand min, Operand limit) {
+        return call(operator, path(), Operand.of(">="), min, Operand.of("<"), limit);
     }
 
-    private String isNotArray() {
-        return "is_empty('%s[]')".formatted(path());
+    private FilterTerm isTime() {
+        return call(TypedOperator.ANY_DATETIME, path(), Operand.of(">="), Operand.of(TIME_MIN));
+    }
+
+    private FilterTerm isMissing() {
+        return FilterTerm.isNull(Operand.field(keys()));
+    }
+
+    private FilterTerm isNotArray() {
+        var elements = new ArrayList<>(segments());
+        elements.add(new KeyPath.Every());
+        return call(TypedOperator.IS_EMPTY, Operand.path(elements));
     }
 
     /** In a valid time, only an offset, Z or UTC has one of these characters after a colon. */
-    private String hasOffset() {
-        return path() + " REGEXP ':.*[-+ZzUu]'";
+    private FilterTerm hasOffset() {
+        return FilterTerm.compare(
+                Operand.field(keys()), FilterTerm.Comparison.REGEXP, Operand.of(":.*[-+ZzUu]"));
     }
 
-    private String path() {
-        return '"' + field.replace(".", "\".\"") + '"';
+    private Operand path() {
+        return Operand.path(segments());
+    }
+
+    private List<KeyPath.Segment> segments() {
+        return keys().stream().<KeyPath.Segment>map(KeyPath.Key::new).toList();
+    }
+
+    private List<String> keys() {
+        return List.of(field.split("\\.", -1));
     }
 }

@@ -5,7 +5,11 @@ import io.lynse.model.Condition;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.FilterTerm.Comparison;
+import io.lynse.model.filter.Operand;
 
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
@@ -48,7 +52,8 @@ final class FilterTrial {
         var rowsPerSecond = new Samples();
         for (int round = 0; round <= rounds; round++) {
             // A new filter in each round is not cached, and a function prevents use of the index.
-            var unindexed = new Condition("COALESCE(\"" + field + "\") <= " + (-1L - round));
+            Condition unindexed =
+                    atMost(Operand.coalesce(List.of(Operand.field(field))), -1L - round);
             double seconds =
                     QueryLoad.seconds(
                             () ->
@@ -74,11 +79,12 @@ final class FilterTrial {
     }
 
     private Condition smallestFraction(int divisor) {
-        return condition(sorted[sorted.length / divisor]);
+        return atMost(Operand.field(field), sorted[sorted.length / divisor]);
     }
 
-    private Condition condition(long maxValue) {
-        return new Condition("\"" + field + "\" <= " + maxValue);
+    private static Condition atMost(Operand value, long maxValue) {
+        return FilterTerm.compare(value, Comparison.LESS_OR_EQUAL, Operand.of(maxValue))
+                .toCondition();
     }
 
     private double millis(int rounds, Condition where) {

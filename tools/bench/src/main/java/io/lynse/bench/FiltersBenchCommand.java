@@ -2,7 +2,6 @@ package io.lynse.bench;
 
 import io.lynse.engine.EngineHealth;
 import io.lynse.files.FileTrees;
-import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
@@ -11,6 +10,9 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.FilterTerm.Comparison;
+import io.lynse.model.filter.Operand;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
@@ -184,8 +186,9 @@ final class FiltersBenchCommand implements Callable<Integer> {
     }
 
     private double filteredMillis(BenchNode node, int tenant) {
-        var query =
-                new Query(vector(), QueryLoad.OPTIONS.where(new Condition("tenant = " + tenant)));
+        FilterTerm where =
+                FilterTerm.compare(Operand.field("tenant"), Comparison.EQUAL, Operand.of(tenant));
+        var query = new Query(vector(), QueryLoad.OPTIONS.where(where.toCondition()));
         long startNanos = System.nanoTime();
         int hits = node.engine().search(BenchNode.COLLECTION, query).ids().size();
         double millis = (System.nanoTime() - startNanos) / 1e6;

@@ -3,6 +3,9 @@ package io.lynse.qdrant.collection;
 import io.lynse.backend.Backend;
 import io.lynse.http.route.RouteContext;
 import io.lynse.model.Condition;
+import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;
@@ -113,16 +116,33 @@ public final class PayloadIndexes {
 
     /** Returns the condition for the points that have a value for an index. */
     static Condition hasValue(String path, PayloadSchemaType type) {
-        String quoted = "'" + PayloadPath.normalize("field_name", path).replace("'", "''") + "'";
-        return new Condition(
+        Operand at = Operand.path(PayloadPath.parse("field_name", path).segments());
+        Operand atLeast = Operand.of(">=");
+        FilterTerm term =
                 switch (type) {
                     case Integer, Float ->
-                            "any_range(" + quoted + ", '>=', " + -Double.MAX_VALUE + ")";
-                    case Bool -> "any_in(" + quoted + ", true, false)";
-                    case Datetime -> "any_datetime(" + quoted + ", '>=', '0000-01-01')";
-                    case Geo -> "any_geo_radius(" + quoted + ", 0, 0, 30000000)";
+                            FilterTerm.call(
+                                    TypedOperator.ANY_RANGE,
+                                    at,
+                                    atLeast,
+                                    Operand.of(-Double.MAX_VALUE));
+                    case Bool -> FilterTerm.anyIn(at, List.of(Operand.of(true), Operand.of(false)));
+                    case Datetime ->
+                            FilterTerm.call(
+                                    TypedOperator.ANY_DATETIME,
+                                    at,
+                                    atLeast,
+                                    Operand.of("0000-01-01"));
+                    case Geo ->
+                            FilterTerm.call(
+                                    TypedOperator.ANY_GEO_RADIUS,
+                                    at,
+                                    Operand.of(0),
+                                    Operand.of(0),
+                                    Operand.of(30_000_000));
                     case Keyword, Text, Uuid, UnknownType, UNRECOGNIZED ->
-                            "any_prefix(" + quoted + ", '')";
-                });
+                            FilterTerm.call(TypedOperator.ANY_PREFIX, at, Operand.of(""));
+                };
+        return term.toCondition();
     }
 }

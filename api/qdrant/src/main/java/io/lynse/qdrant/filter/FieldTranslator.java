@@ -2,6 +2,9 @@ package io.lynse.qdrant.filter;
 
 import com.google.protobuf.Timestamp;
 
+import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common.DatetimeRange;
@@ -28,7 +31,7 @@ final class FieldTranslator {
     private static final int LONGITUDE_MAX = 180;
 
     private final String key;
-    private final String path;
+    private final Operand path;
     private final TextMatch text;
     private final boolean hasUuidIndex;
 
@@ -37,7 +40,7 @@ final class FieldTranslator {
      */
     FieldTranslator(String key, TextMatch text, boolean hasUuidIndex) {
         this.key = key;
-        this.path = Term.quote(key);
+        this.path = Operand.of(key);
         this.text = text;
         this.hasUuidIndex = hasUuidIndex;
     }
@@ -46,11 +49,12 @@ final class FieldTranslator {
      * If a condition has several tests, a test of the whole value takes precedence. Otherwise one
      * matching test is enough.
      */
-    Term translate(FieldCondition field) {
+    FilterTerm translate(FieldCondition field) {
         if (field.hasValuesCount()) return valuesCount(field.getValuesCount());
-        if (field.hasIsEmpty()) return expecting(field.getIsEmpty(), Term.call("is_empty", path));
+        if (field.hasIsEmpty())
+            return expecting(field.getIsEmpty(), FilterTerm.call(TypedOperator.IS_EMPTY, path));
         if (field.hasIsNull()) return expecting(field.getIsNull(), isNull(key));
-        var tests = new ArrayList<Term>();
+        var tests = new ArrayList<FilterTerm>();
         if (field.hasMatch()) tests.add(match(field.getMatch()));
         if (field.hasRange()) {
             tests.add(range(field.getRange()));
@@ -63,22 +67,22 @@ final class FieldTranslator {
         if (tests.isEmpty())
             throw QdrantErrors.validation(
                     "filter", "At least one field condition must be specified");
-        return Term.any(tests);
+        return FilterTerm.any(tests);
     }
 
     /** Returns the test for null at a normalized path, or directly in an array there. */
-    static Term isNull(String key) {
-        return Term.any(
+    static FilterTerm isNull(String key) {
+        return FilterTerm.any(
                 List.of(
-                        Term.call("is_null", Term.quote(key)),
-                        Term.call("is_null", Term.quote(key + "[]"))));
+                        FilterTerm.call(TypedOperator.IS_NULL, Operand.of(key)),
+                        FilterTerm.call(TypedOperator.IS_NULL, Operand.of(key + "[]"))));
     }
 
-    private static Term expecting(boolean wanted, Term test) {
-        return wanted ? test : Term.not(test);
+    private static FilterTerm expecting(boolean wanted, FilterTerm test) {
+        return wanted ? test : FilterTerm.not(test);
     }
 
-    private Term match(Match match) {
+    private FilterTerm match(Match match) {
         return switch (match.getMatchValueCase()) {
             case KEYWORD -> anyIn(Stream.of(match.getKeyword()));
             case INTEGER -> anyIn(Stream.of(match.getInteger()));
@@ -90,21 +94,25 @@ final class FieldTranslator {
             case TEXT -> text.allWords(match.getText());
             case TEXT_ANY -> text.anyWord(match.getTextAny());
             case PHRASE -> text.phrase(match.getPhrase());
-            case PREFIX -> Term.call("any_prefix", path, TextMatch.literal(match.getPrefix()));
+            case PREFIX ->
+                    FilterTerm.call(
+                            TypedOperator.ANY_PREFIX, path, TextMatch.literal(match.getPrefix()));
             case MATCHVALUE_NOT_SET ->
                     throw QdrantErrors.wrongInput("filter: Malformed Match condition");
         };
     }
 
-    Term anyIn(Stream<?> values) {
-        return Term.oneOf("any_in(" + path + ",", literals(values).toList());
+    FilterTerm anyIn(Stream<?> values) {
+        return FilterTerm.anyIn(path, literals(values).toList());
     }
 
-    Term anyNotIn(Stream<?> values) {
-        return Term.call("any_not_in", Stream.concat(Stream.of(path), literals(values)).toList());
+    FilterTerm anyNotIn(Stream<?> values) {
+        return FilterTerm.call(
+                TypedOperator.ANY_NOT_IN,
+                Stream.concat(Stream.of(path), literals(values)).toList());
     }
 
-    private Stream<String> literals(Stream<?> values) {
+    private Stream<Operand> literals(Stream<?> values) {
         return values.flatMap(this::spellings).map(FieldTranslator::literal);
     }
 
@@ -118,20 +126,27 @@ final class FieldTranslator {
                 .distinct();
     }
 
-    private static String literal(Object value) {
-        return value instanceof String string ? Term.quote(string) : value.toString();
+    private static Operand literal(Object value) {
+        return switch (value) {
+            case String string -> Operand.of(string);
+            case Long number -> Operand.of(number.longValue());
+            case Boolean flag -> Operand.of(flag.booleanValue());
+            default ->
+                    throw new IllegalArgumentException(
+                            "not a string, an integer or a boolean: " + value.getClass());
+        };
     }
 
-    private Term range(Range range) {
+    private FilterTerm range(Range range) {
         var arguments = new ArrayList<>(List.of(path));
         if (range.hasGt()) addBound(arguments, ">", range.getGt());
         if (range.hasGte()) addBound(arguments, ">=", range.getGte());
         if (range.hasLt()) addBound(arguments, "<", range.getLt());
         if (range.hasLte()) addBound(arguments, "<=", range.getLte());
-        return Term.call("any_range", arguments);
+        return FilterTerm.call(TypedOperator.ANY_RANGE, arguments);
     }
 
-    private static void addBound(List<String> arguments, String operator, double limit) {
+    private static void addBound(List<Operand> arguments, String operator, double limit) {
         if (Double.isNaN(limit))
             throw QdrantErrors.wrongInput("filter: a bound of a range must be a number");
         // Stored numbers are finite, so the largest double can replace infinity.
@@ -140,61 +155,65 @@ final class FieldTranslator {
                 Double.isFinite(limit)
                         ? operator
                         : (limit > 0) == side.equals("<") ? side + "=" : side;
-        arguments.add(Term.quote(exact));
-        arguments.add(Double.toString(Math.clamp(limit, -Double.MAX_VALUE, Double.MAX_VALUE)));
+        arguments.add(Operand.of(exact));
+        arguments.add(Operand.of(Math.clamp(limit, -Double.MAX_VALUE, Double.MAX_VALUE)));
     }
 
-    private Term datetimeRange(DatetimeRange range) {
+    private FilterTerm datetimeRange(DatetimeRange range) {
         var arguments = new ArrayList<>(List.of(path));
-        if (range.hasGt()) arguments.addAll(List.of("'>'", time(range.getGt())));
-        if (range.hasGte()) arguments.addAll(List.of("'>='", time(range.getGte())));
-        if (range.hasLt()) arguments.addAll(List.of("'<'", time(range.getLt())));
-        if (range.hasLte()) arguments.addAll(List.of("'<='", time(range.getLte())));
-        return Term.call("any_datetime", arguments);
+        if (range.hasGt()) arguments.addAll(List.of(Operand.of(">"), time(range.getGt())));
+        if (range.hasGte()) arguments.addAll(List.of(Operand.of(">="), time(range.getGte())));
+        if (range.hasLt()) arguments.addAll(List.of(Operand.of("<"), time(range.getLt())));
+        if (range.hasLte()) arguments.addAll(List.of(Operand.of("<="), time(range.getLte())));
+        return FilterTerm.call(TypedOperator.ANY_DATETIME, arguments);
     }
 
-    private static String time(Timestamp time) {
+    private static Operand time(Timestamp time) {
         if (time.getSeconds() < SECONDS_MIN
                 || time.getSeconds() > SECONDS_MAX
                 || time.getNanos() < 0
                 || time.getNanos() > NANOS_MAX)
             throw QdrantErrors.wrongInput(
                     "filter: a bound of a datetime range must be a time in the years 0 to 9999");
-        return Term.quote(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString());
+        return Operand.of(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString());
     }
 
-    private Term valuesCount(ValuesCount count) {
+    private FilterTerm valuesCount(ValuesCount count) {
         var arguments = new ArrayList<>(List.of(path));
-        if (count.hasGt()) arguments.addAll(List.of("'>'", Long.toUnsignedString(count.getGt())));
+        if (count.hasGt())
+            arguments.addAll(List.of(Operand.of(">"), Operand.unsigned(count.getGt())));
         if (count.hasGte())
-            arguments.addAll(List.of("'>='", Long.toUnsignedString(count.getGte())));
-        if (count.hasLt()) arguments.addAll(List.of("'<'", Long.toUnsignedString(count.getLt())));
+            arguments.addAll(List.of(Operand.of(">="), Operand.unsigned(count.getGte())));
+        if (count.hasLt())
+            arguments.addAll(List.of(Operand.of("<"), Operand.unsigned(count.getLt())));
         if (count.hasLte())
-            arguments.addAll(List.of("'<='", Long.toUnsignedString(count.getLte())));
-        return Term.call("value_count", arguments);
+            arguments.addAll(List.of(Operand.of("<="), Operand.unsigned(count.getLte())));
+        return FilterTerm.call(TypedOperator.VALUE_COUNT, arguments);
     }
 
-    private Term radius(GeoRadius circle) {
+    private FilterTerm radius(GeoRadius circle) {
         if (!circle.hasCenter() || !Float.isFinite(circle.getRadius()))
             throw QdrantErrors.wrongInput("filter: geo_radius needs a center and a finite radius");
-        return Term.call(
-                "any_geo_radius",
-                path,
-                point(circle.getCenter()),
-                Double.toString(circle.getRadius()));
+        var arguments = new ArrayList<>(List.of(path));
+        arguments.addAll(point(circle.getCenter()));
+        arguments.add(Operand.of(circle.getRadius()));
+        return FilterTerm.call(TypedOperator.ANY_GEO_RADIUS, arguments);
     }
 
-    private Term box(GeoBoundingBox box) {
+    private FilterTerm box(GeoBoundingBox box) {
         if (!box.hasTopLeft() || !box.hasBottomRight())
             throw QdrantErrors.wrongInput(
                     "filter: geo_bounding_box needs top_left and bottom_right");
-        return Term.call("any_geo_box", path, point(box.getTopLeft()), point(box.getBottomRight()));
+        var arguments = new ArrayList<>(List.of(path));
+        arguments.addAll(point(box.getTopLeft()));
+        arguments.addAll(point(box.getBottomRight()));
+        return FilterTerm.call(TypedOperator.ANY_GEO_BOX, arguments);
     }
 
     /** Returns two arguments: the latitude and the longitude. */
-    private static String point(GeoPoint point) {
+    private static List<Operand> point(GeoPoint point) {
         if (Math.abs(point.getLat()) <= LATITUDE_MAX && Math.abs(point.getLon()) <= LONGITUDE_MAX)
-            return point.getLat() + "," + point.getLon();
+            return List.of(Operand.of(point.getLat()), Operand.of(point.getLon()));
         throw QdrantErrors.wrongInput(
                 "filter: a geo point needs a lat from -90 to 90 and a lon from -180 to 180");
     }

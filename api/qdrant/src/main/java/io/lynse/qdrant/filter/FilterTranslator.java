@@ -3,6 +3,9 @@ package io.lynse.qdrant.filter;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.Condition;
 import io.lynse.model.RowId;
+import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
@@ -48,8 +51,8 @@ public final class FilterTranslator {
      * @throws HttpRejection if the filter is invalid, unsupported or too large
      */
     public static @Nullable Condition translate(Filter filter, Schema schema) {
-        Term term = new FilterTranslator(schema, "").filter(filter, 1);
-        return term.equals(Term.TRUE) ? null : toCondition(term);
+        FilterTerm term = new FilterTranslator(schema, "").filter(filter, 1);
+        return term.equals(FilterTerm.TRUE) ? null : toCondition(term);
     }
 
     /**
@@ -72,8 +75,8 @@ public final class FilterTranslator {
                 false);
     }
 
-    private static Condition toCondition(Term term) {
-        if (term.operands() > CONDITIONS_MAX) throw tooManyConditions();
+    private static Condition toCondition(FilterTerm term) {
+        if (TermCounts.operands(term) > CONDITIONS_MAX) throw tooManyConditions();
         String text = term.text();
         if (text.length() > Condition.CHARS_MAX) throw tooLong();
         return new Condition(text);
@@ -81,9 +84,12 @@ public final class FilterTranslator {
 
     /** Returns the condition for the rows with these ids. */
     public static Condition hasId(Collection<RowId> ids) {
-        String text = idIn(ids).text();
-        if (text.length() > Condition.CHARS_MAX) throw tooLong();
-        return new Condition(text);
+        return toCondition(FilterTerm.hasId(ids));
+    }
+
+    /** Returns the condition for the rows with any other id. */
+    public static Condition lacksId(Collection<RowId> ids) {
+        return toCondition(FilterTerm.not(FilterTerm.hasId(ids)));
     }
 
     private static HttpRejection tooManyConditions() {
@@ -98,33 +104,35 @@ public final class FilterTranslator {
                         + " characters in total; split the request");
     }
 
-    private Term filter(Filter filter, int depth) {
+    private FilterTerm filter(Filter filter, int depth) {
         if (depth > DEPTH_MAX)
             throw QdrantErrors.badRequest(
                     "filter: filters can be nested at most " + DEPTH_MAX + " deep");
         var required = new ArrayList<>(conditions(filter.getMustList(), depth));
-        List<Term> should = conditions(filter.getShouldList(), depth);
-        if (!should.isEmpty()) required.add(Term.any(should));
+        List<FilterTerm> should = conditions(filter.getShouldList(), depth);
+        if (!should.isEmpty()) required.add(FilterTerm.any(should));
         if (filter.hasMinShould()) {
             long count = filter.getMinShould().getMinCount();
             QdrantErrors.requireAtLeast("filter.min_should.min_count", count, 1);
             required.add(
-                    Term.atLeast(
+                    FilterTerm.atLeast(
                             count, conditions(filter.getMinShould().getConditionsList(), depth)));
         }
-        required.add(Term.not(Term.any(conditions(filter.getMustNotList(), depth))));
-        return Term.all(required);
+        required.add(FilterTerm.not(FilterTerm.any(conditions(filter.getMustNotList(), depth))));
+        return FilterTerm.all(required);
     }
 
-    private List<Term> conditions(List<Common.Condition> conditions, int depth) {
+    private List<FilterTerm> conditions(List<Common.Condition> conditions, int depth) {
         int calls = 0;
-        var terms = new ArrayList<Term>();
+        var terms = new ArrayList<FilterTerm>();
         for (Common.Condition condition : conditions) {
-            Term term =
+            FilterTerm term =
                     switch (condition.getConditionOneOfCase()) {
                         case FIELD -> field(condition.getField());
                         case IS_EMPTY ->
-                                Term.call("is_empty", path(condition.getIsEmpty().getKey()));
+                                FilterTerm.call(
+                                        TypedOperator.IS_EMPTY,
+                                        path(condition.getIsEmpty().getKey()));
                         case IS_NULL ->
                                 FieldTranslator.isNull(
                                         PayloadPath.normalize(
@@ -139,14 +147,14 @@ public final class FilterTranslator {
                     };
             if (term == null) continue;
             // A text match has a term per word, so the terms can be far larger than the request.
-            calls += term.calls();
+            calls += TermCounts.calls(term);
             if (calls > CONDITIONS_MAX) throw tooManyConditions();
             terms.add(term);
         }
         return terms;
     }
 
-    private Term field(FieldCondition field) {
+    private FilterTerm field(FieldCondition field) {
         String key = PayloadPath.normalize(KEY_FIELD, field.getKey());
         Common.Match match = field.getMatch();
         TextIndexParams index =
@@ -156,7 +164,7 @@ public final class FilterTranslator {
         boolean hasUuidIndex =
                 PayloadPath.index(schema, prefix + key, PayloadSchemaType.Uuid) != null;
         return new FieldTranslator(
-                        key, new TextMatch(Term.quote(key), index, isNested()), hasUuidIndex)
+                        key, new TextMatch(Operand.of(key), index, isNested()), hasUuidIndex)
                 .translate(field);
     }
 
@@ -165,14 +173,14 @@ public final class FilterTranslator {
         return index == null ? null : index.getParams().getTextIndexParams();
     }
 
-    private Term nested(NestedCondition nested, int depth) {
+    private FilterTerm nested(NestedCondition nested, int depth) {
         if (!nested.hasFilter())
             throw QdrantErrors.wrongInput("filter: a nested condition must have a filter");
         String key = PayloadPath.normalize(KEY_FIELD, nested.getKey());
         var inner = new FilterTranslator(schema, prefix + key + (key.endsWith("[]") ? "." : "[]."));
-        return new Term.Call(
-                "any_object",
-                List.of(Term.quote(key)),
+        return new FilterTerm.Call(
+                TypedOperator.ANY_OBJECT,
+                List.of(Operand.of(key)),
                 List.of(inner.filter(nested.getFilter(), depth)));
     }
 
@@ -181,36 +189,25 @@ public final class FilterTranslator {
         return !prefix.isEmpty();
     }
 
-    private Term hasPointId(List<PointId> points) {
+    private FilterTerm hasPointId(List<PointId> points) {
         List<RowId> ids = PointIds.toRowIds(points, schema);
-        return isNested() ? Term.FALSE : idIn(ids);
+        return isNested() ? FilterTerm.FALSE : FilterTerm.hasId(ids);
     }
 
-    private static Term idIn(Collection<RowId> ids) {
-        return Term.oneOf(
-                "has_id(",
-                ids.stream()
-                        .map(
-                                id ->
-                                        id instanceof RowId.TextId(String text)
-                                                ? Term.quote(text)
-                                                : id.toString())
-                        .toList());
-    }
-
-    private Term hasVector(String name) {
-        if (isNested()) return Term.FALSE;
+    private FilterTerm hasVector(String name) {
+        if (isNested()) return FilterTerm.FALSE;
         return switch (schema.vectors().get(name)) {
-            case null -> Term.FALSE;
+            case null -> FilterTerm.FALSE;
             case VectorSpace.Dense dense ->
                     dense.field() == null
-                            ? Term.call("has_vector")
-                            : Term.call("has_vector", Term.quote(dense.field()));
-            case VectorSpace.Sparse sparse -> Term.call("has_sparse", Term.quote(sparse.name()));
+                            ? FilterTerm.call(TypedOperator.HAS_VECTOR)
+                            : FilterTerm.call(TypedOperator.HAS_VECTOR, Operand.of(dense.field()));
+            case VectorSpace.Sparse sparse ->
+                    FilterTerm.call(TypedOperator.HAS_SPARSE, Operand.of(sparse.name()));
         };
     }
 
-    private static String path(String key) {
-        return Term.quote(PayloadPath.normalize(KEY_FIELD, key));
+    private static Operand path(String key) {
+        return Operand.of(PayloadPath.normalize(KEY_FIELD, key));
     }
 }

@@ -1,6 +1,9 @@
 package io.lynse.qdrant.filter;
 
 import io.lynse.model.Condition;
+import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.TextIndexParams;
 import io.qdrant.client.grpc.Collections.TokenizerType;
@@ -16,28 +19,28 @@ import java.util.regex.Pattern;
  * Translates text matches on one path. They compare tokens, which are lowercased words unless a
  * text index has other settings.
  *
- * @param path the path as a string literal
+ * @param path the path argument of the operators
  * @param index the settings of the path's text index, or null if it has none
  * @param isNested whether the match is inside a nested condition
  */
-record TextMatch(String path, @Nullable TextIndexParams index, boolean isNested) {
+record TextMatch(Operand path, @Nullable TextIndexParams index, boolean isNested) {
     private static final Pattern WHITESPACE = Pattern.compile("\\p{IsWhite_Space}+");
     private static final Pattern NOT_A_WORD = Pattern.compile("[^\\p{IsAlphabetic}\\p{N}]+");
 
-    Term allWords(String text) {
+    FilterTerm allWords(String text) {
         List<String> tokens = tokens(settings(), text);
-        if (tokens.isEmpty()) return Term.FALSE;
+        if (tokens.isEmpty()) return FilterTerm.FALSE;
         if (index == null || isNested) return anyText("all", tokens);
         // Qdrant's index has one set of tokens for all strings of an array.
-        return Term.all(
+        return FilterTerm.all(
                 tokens.stream().distinct().map(token -> anyText("all", List.of(token))).toList());
     }
 
-    Term anyWord(String text) {
+    FilterTerm anyWord(String text) {
         return anyText("any", tokens(settings(), text));
     }
 
-    Term phrase(String text) {
+    FilterTerm phrase(String text) {
         // A phrase would have to skip the stored tokens that the limits exclude.
         if (settings().getMinTokenLen() > 1 || settings().hasMaxTokenLen())
             throw QdrantErrors.unsupported(
@@ -46,26 +49,27 @@ record TextMatch(String path, @Nullable TextIndexParams index, boolean isNested)
     }
 
     /** Returns the literal of a search text. */
-    static String literal(String text) {
+    static Operand literal(String text) {
         if (text.length() > PayloadPath.CHARS_MAX)
             throw QdrantErrors.badRequest(
                     "filter: the text of a match can have at most "
                             + PayloadPath.CHARS_MAX
                             + " characters");
-        return Term.quote(text);
+        return Operand.of(text);
     }
 
     private TextIndexParams settings() {
         return index == null ? TextIndexParams.getDefaultInstance() : index;
     }
 
-    private Term anyText(String mode, List<String> tokens) {
+    private FilterTerm anyText(String mode, List<String> tokens) {
         TextIndexParams settings = settings();
         var arguments =
-                new ArrayList<>(List.of(path, Term.quote(mode), literal(String.join(" ", tokens))));
-        if (settings.getTokenizer() == TokenizerType.Whitespace) arguments.add("'whitespace'");
-        if (!lowercases(settings)) arguments.add("'case_sensitive'");
-        return Term.call("any_text", arguments);
+                new ArrayList<>(List.of(path, Operand.of(mode), literal(String.join(" ", tokens))));
+        if (settings.getTokenizer() == TokenizerType.Whitespace)
+            arguments.add(Operand.of("whitespace"));
+        if (!lowercases(settings)) arguments.add(Operand.of("case_sensitive"));
+        return FilterTerm.call(TypedOperator.ANY_TEXT, arguments);
     }
 
     /** Returns the tokens of a query that are within the length limits, in their original case. */

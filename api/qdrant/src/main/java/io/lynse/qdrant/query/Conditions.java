@@ -2,6 +2,7 @@ package io.lynse.qdrant.query;
 
 import io.lynse.model.Condition;
 import io.lynse.model.RowId;
+import io.lynse.model.filter.FilterTerm;
 import io.lynse.qdrant.filter.FilterTranslator;
 
 import org.jspecify.annotations.Nullable;
@@ -22,11 +23,12 @@ final class Conditions {
     static @Nullable Condition and(@Nullable Condition first, @Nullable Condition second) {
         if (first == null) return second;
         if (second == null) return first;
-        return new Condition("(" + first.text() + ") AND (" + second.text() + ")");
+        return FilterTerm.all(FilterTerm.verbatim(first.text()), FilterTerm.verbatim(second.text()))
+                .toCondition();
     }
 
     static @Nullable Condition lacksId(Collection<RowId> ids) {
-        return ids.isEmpty() ? null : new Condition("NOT " + FilterTranslator.hasId(ids).text());
+        return ids.isEmpty() ? null : FilterTranslator.lacksId(ids);
     }
 
     /** Returns conditions that together match the ids, each within the length limit. */

@@ -1,5 +1,9 @@
 package io.lynse.bench.cluster;
 
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.FilterTerm.Comparison;
+import io.lynse.model.filter.Operand;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -22,7 +26,7 @@ record FieldFilter(String field, String value) {
     }
 
     String where() {
-        return "\"" + field + "\" = '" + value.replace("'", "''") + "'";
+        return FilterTerm.compare(Operand.field(field), Comparison.EQUAL, Operand.of(value)).text();
     }
 
     String qdrantJson() {

@@ -5,6 +5,8 @@ import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.document.Chunk;
 import io.lynse.cli.transfer.RemoteCollection.Schema;
 import io.lynse.model.ElementType;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 
 import org.jspecify.annotations.Nullable;
 
@@ -88,11 +90,12 @@ final class ChunkStore {
     /** Returns the checksums of the stored chunks, by path and chunk number. */
     Map<String, Map<Integer, String>> checksums() {
         var files = new TreeMap<String, Map<Integer, String>>();
+        FilterTerm ofSource = FilterTerm.anyIn(Operand.of("source"), List.of(Operand.of(source)));
         var request =
                 new HashMap<String, Object>(
                         Map.of(
                                 "where",
-                                "any_in('source', '" + source + "')",
+                                ofSource.text(),
                                 "include_deleted",
                                 false,
                                 "limit",

@@ -2,6 +2,8 @@ package io.lynse.cli.transfer;
 
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.csv.StoredValues;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
 
 import tools.jackson.databind.JsonNode;
 
@@ -66,7 +68,7 @@ final class CollectionSample implements StoredValues {
 
     // In the result of /query, the row's id would hide a field named id.
     private List<JsonNode> fetch(String name) {
-        String where = '"' + name.replace("\"", "\"\"") + "\" IS NOT NULL";
+        String where = FilterTerm.not(FilterTerm.isNull(Operand.field(name))).text();
         return collection
                 .call(
                         "/query_vectors",

@@ -13,6 +13,8 @@ import io.lynse.cli.rowfile.JsonLinesWriter;
 import io.lynse.cli.rowfile.NpyWriter;
 import io.lynse.cli.rowfile.RowWriter;
 import io.lynse.cli.transfer.RemoteCollection.Schema;
+import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.FilterTerm;
 
 import org.jspecify.annotations.Nullable;
 
@@ -166,9 +168,11 @@ public final class ExportCommand implements Runnable {
     }
 
     private void warnOfMissingVectors(RemoteCollection collection, TransferProgress progress) {
+        FilterTerm exported =
+                where == null || where.isBlank() ? FilterTerm.TRUE : FilterTerm.verbatim(where);
         String lacking =
-                (where == null || where.isBlank() ? "" : "(" + where + ") AND ")
-                        + "NOT has_vector()";
+                FilterTerm.all(exported, FilterTerm.not(FilterTerm.call(TypedOperator.HAS_VECTOR)))
+                        .text();
         try {
             long rows = collection.call("/count", Map.of("where", lacking)).path("count").asLong(0);
             if (rows == 0) return;
