@@ -43,9 +43,12 @@
     <module>logs/events</module>
     <module>logs/query</module>
     <module>logs/streams</module>
+    <module>logs/ingest</module>
     <module>logs/alerts</module>
     <module>api/http</module>
     <module>api/qdrant</module>
+    <module>api/loki</module>
+    <module>api/shippers</module>
     <module>tools/cli</module>
     <module>tools/bench</module>
     <module>tools/aot</module>
@@ -124,6 +127,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-events</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-ingest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-alerts</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-snapshots</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-embeddings</artifactId><version>${project.version}</version></dependency>
@@ -138,7 +142,10 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-maintenance</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-qdrant</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-loki</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-shippers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-aot</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><version>${project.version}</version></dependency>

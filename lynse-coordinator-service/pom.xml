@@ -13,6 +13,8 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-qdrant</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-loki</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-shippers</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-aot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>

@@ -17,6 +17,8 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-qdrant</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-loki</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-shippers</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-engine</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-streams</artifactId></dependency>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lynse-http</artifactId>
-  <description>The public HTTP API, shared by the shard node and the coordinator</description>
+  <description>The native HTTP API and the web console, shared by the shard node and the coordinator</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-config</artifactId></dependency>
@@ -19,9 +19,7 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-snapshots</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-embeddings</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-alerts</artifactId></dependency>
-    <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId></dependency>
-    <!-- Snappy, for the push API of Loki. -->
-    <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-ingest</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
@@ -39,4 +37,37 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><scope>test</scope></dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- The tests of api/shippers use the test server and its fakes. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- With -Dmaven.test.skip, Maven still resolves test dependencies, so an empty jar must exist. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The goal test-jar would download the test libraries. See the same profile in the parent. -->
+    <profile>
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><id>test-fixtures</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

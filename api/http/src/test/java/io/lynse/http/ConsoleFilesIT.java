@@ -128,7 +128,6 @@ class ConsoleFilesIT {
     @Test
     void otherMethodsContinueToTheApi() {
         assertThat(send("POST", "/console/app.js").statusCode()).isEqualTo(401);
-        assertThat(send("POST", "/console/_bulk").statusCode()).isEqualTo(401);
         assertThat(send("HEAD", "/console").statusCode()).isEqualTo(401);
     }
 

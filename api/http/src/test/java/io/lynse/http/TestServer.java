@@ -29,6 +29,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -56,9 +57,17 @@ public final class TestServer implements AutoCloseable {
         this(databases.backend(), databases.cluster(), settings);
     }
 
-    /** Starts a server that also has log streams. */
-    public TestServer(InMemoryDatabases databases, LogBackend logs, Map<String, Object> settings) {
-        this(databases.backend(), logs, databases.cluster(), settings);
+    /**
+     * Starts a server that also has log streams.
+     *
+     * @param protocols the Spring configurations of other protocols to serve
+     */
+    public TestServer(
+            InMemoryDatabases databases,
+            LogBackend logs,
+            Map<String, Object> settings,
+            Class<?>... protocols) {
+        this(databases.backend(), logs, databases.cluster(), settings, protocols);
     }
 
     /**
@@ -73,7 +82,8 @@ public final class TestServer implements AutoCloseable {
             Backend backend,
             @Nullable LogBackend logs,
             boolean coordinator,
-            Map<String, Object> settings) {
+            Map<String, Object> settings,
+            Class<?>... protocols) {
         ServiceInfo serviceInfo =
                 coordinator
                         ? ServiceInfo.coordinator(() -> true)
@@ -84,6 +94,7 @@ public final class TestServer implements AutoCloseable {
         properties.put("logging.level.root", "warn");
         properties.putAll(settings);
         SpringApplication application = HttpApi.application(App.class, properties);
+        application.addPrimarySources(List.of(protocols));
         application.addInitializers(
                 starting -> {
                     starting.getBeanFactory().registerSingleton("backend", backend);

@@ -2,8 +2,8 @@ package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.http.app.ClusterIdentity;
 import io.lynse.http.app.ServiceInfo;
-import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CoordinatorImage;
 

@@ -47,6 +47,7 @@ import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backup.BackupRoutes;
+import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
@@ -54,6 +55,8 @@ import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
 import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.shippers.ShipperRoutes;
+import io.lynse.shippers.syslog.SyslogBeans;
 import io.lynse.snapshots.SnapshotService;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -82,7 +85,10 @@ import java.util.UUID;
 @EnableConfigurationProperties(HealthSettings.class)
 @Import({
     BootFeatures.class,
+    ShipperRoutes.class,
+    SyslogBeans.class,
     HttpApi.class,
+    LokiRoutes.class,
     BackupRoutes.class,
     CoordinatorOverview.class,
     CoordinatorHealth.class,

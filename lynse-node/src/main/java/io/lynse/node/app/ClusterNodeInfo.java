@@ -1,7 +1,7 @@
 package io.lynse.node.app;
 
+import io.lynse.http.app.ClusterIdentity;
 import io.lynse.http.app.ServiceInfo;
-import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;

@@ -13,6 +13,7 @@ import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.RestoreFilter;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backup.BackupRoutes;
+import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
@@ -37,6 +38,8 @@ import io.lynse.shard.metrics.IndexMetrics;
 import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.restore.StandaloneRestore;
+import io.lynse.shippers.ShipperRoutes;
+import io.lynse.shippers.syslog.SyslogBeans;
 import io.lynse.snapshots.SnapshotService;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
@@ -91,7 +94,10 @@ import java.util.function.Supplier;
 @EnableConfigurationProperties({ShardSettings.class, GrpcSettings.class})
 @Import({
     BootFeatures.class,
+    ShipperRoutes.class,
+    SyslogBeans.class,
     HttpApi.class,
+    LokiRoutes.class,
     BackupRoutes.class,
     ShardNodeHealth.class,
     ShardNodeStreams.class,

@@ -5,19 +5,18 @@ import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.StoreSettings;
-import io.lynse.config.settings.SyslogSettings;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
 import io.lynse.http.auth.KeysFile;
 import io.lynse.http.auth.QuotaFilter;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
+import io.lynse.http.health.ListenerFailures;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.logs.LogRoutes;
-import io.lynse.http.loki.LokiRoutes;
 import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.MemoryMeters;
 import io.lynse.http.meter.RequestActivity;
@@ -33,14 +32,10 @@ import io.lynse.http.running.QueryFilter;
 import io.lynse.http.running.QueryRegistry;
 import io.lynse.http.running.RunningQueryBeans;
 import io.lynse.http.search.SearchRoutes;
-import io.lynse.http.shipper.ClusterIdentity;
-import io.lynse.http.shipper.ShipperRoutes;
 import io.lynse.http.snapshot.SnapshotRoutes;
-import io.lynse.http.syslog.SyslogBeans;
 import io.lynse.http.tomcat.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.lynse.http.vector.VectorRoutes;
-import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
@@ -80,6 +75,10 @@ import java.util.function.Supplier;
  *
  * <p>A request passes the filters in this order: route lookup, request id and timer, shipper
  * protocol, console files, API key, body limits, quotas, query registry.
+ *
+ * <p>The other protocols have their own configurations. A service imports those of the shippers
+ * before this class, and that of Loki after it. Routes with a regular expression are tried in the
+ * order of the imports.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({
@@ -95,10 +94,8 @@ import java.util.function.Supplier;
     VectorRoutes.class,
     BlobRoutes.class,
     IngestRoutes.class,
-    ShipperRoutes.class,
-    SyslogBeans.class,
+    ListenerFailures.class,
     LogRoutes.class,
-    LokiRoutes.class,
     SnapshotRoutes.class,
     RunningQueryBeans.class,
     TlsBeans.class,
@@ -322,15 +319,6 @@ public class HttpApi {
     @Bean
     MemoryMeters memoryMeters() {
         return new MemoryMeters(MemoryPool.ofThisProcess());
-    }
-
-    /** The syslog listeners enforce their own limit, so all of it counts as used. */
-    @Bean
-    MemoryAccount syslogMemory(SyslogSettings settings) {
-        long bytes = settings.hasListener() ? settings.maxMemory().toBytes() : 0;
-        MemoryAccount account = MemoryPool.ofThisProcess().open(MemoryUse.SYSLOG, bytes);
-        account.set(bytes);
-        return account;
     }
 
     @Bean

@@ -7,7 +7,6 @@ import io.lynse.http.codec.JsonOut;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.model.ProductVersion;
 
 import jakarta.servlet.http.HttpServletResponse;

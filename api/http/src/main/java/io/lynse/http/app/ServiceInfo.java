@@ -1,7 +1,6 @@
 package io.lynse.http.app;
 
 import io.lynse.http.logs.ServiceHealth;
-import io.lynse.http.shipper.ClusterIdentity;
 
 import java.nio.file.Path;
 import java.util.HashMap;

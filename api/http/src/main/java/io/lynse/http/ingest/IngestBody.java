@@ -3,6 +3,7 @@ package io.lynse.http.ingest;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 
+import io.lynse.ingest.IngestLimits;
 import io.lynse.model.Checksums;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -38,7 +39,7 @@ final class IngestBody extends InputStream {
 
     IngestBody(HttpServletRequest request, boolean digested) throws IOException {
         if (request.getContentLengthLong() > IngestLimits.BODY_BYTES_MAX)
-            throw IngestLimits.bodyTooLarge();
+            throw SizeRejections.bodyTooLarge();
         in = request.getInputStream();
         String head = head(request);
         digest = digested ? startDigest(head) : null;
@@ -88,7 +89,7 @@ final class IngestBody extends InputStream {
         int count = in.read(target, offset, length);
         if (count <= 0) return count;
         received += count;
-        if (received > IngestLimits.BODY_BYTES_MAX) throw IngestLimits.bodyTooLarge();
+        if (received > IngestLimits.BODY_BYTES_MAX) throw SizeRejections.bodyTooLarge();
         if (digest != null) digest.update(target, offset, count);
         else fingerprint.putBytes(target, offset, count);
         return count;

@@ -7,6 +7,10 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.ingest.BodyScanner;
+import io.lynse.ingest.EventItems;
+import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.IngestProtocol;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -31,7 +35,7 @@ final class IngestController {
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
     void lines(HttpServletRequest http, HttpServletResponse response) throws IOException {
-        EventOrigin origin = EventOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        EventOrigin origin = RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
         IngestRequest request = service.begin(http, IngestProtocol.RAW);
         request.addLines(origin);
         commit(request, response);
@@ -42,7 +46,7 @@ final class IngestController {
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
     void items(HttpServletRequest http, HttpServletResponse response) throws IOException {
-        EventOrigin origin = EventOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        EventOrigin origin = RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
         boolean verbatim = new QueryParameters(http.getQueryString()).flag("verbatim", false);
         IngestRequest request = service.begin(http, IngestProtocol.JSON);
         try {

@@ -3,7 +3,6 @@ package io.lynse.http.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.events.model.EventId;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
@@ -12,6 +11,12 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.http.route.IdempotencyHeader;
+import io.lynse.ingest.BodyScanner;
+import io.lynse.ingest.EventCollector;
+import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.IngestLimits;
+import io.lynse.ingest.IngestMeters;
+import io.lynse.ingest.RetryKeys;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
@@ -77,15 +82,15 @@ public final class IngestRequest extends EventCollector {
     }
 
     @Override
-    void afterEvent(long addedBytes) {
-        if (encodedBytes() > expandedBytesMax()) throw IngestLimits.eventsTooLarge();
+    protected void afterEvent(long addedBytes) {
+        if (encodedBytes() > expandedBytesMax()) throw SizeRejections.eventsTooLarge();
         super.afterEvent(addedBytes);
         pacer.advance(ParsePacer.EVENT_BYTES + addedBytes);
     }
 
     /** Refuses the request if its response, which has one item for each event, is too large. */
     public void checkResponseBytes(long bytes) {
-        if (bytes > expandedBytesMax()) throw IngestLimits.responseTooLarge();
+        if (bytes > expandedBytesMax()) throw SizeRejections.responseTooLarge();
     }
 
     private long expandedBytesMax() {
@@ -116,18 +121,6 @@ public final class IngestRequest extends EventCollector {
     /** Adds the events of a body that consists of lines. */
     public void addLines(EventOrigin origin) throws IOException {
         new LineEvents(this, origin, http).read(scanText(), response);
-    }
-
-    /** The place of an event, under which the result of {@link #commitEach} lists its outcome. */
-    public record EventPlace(IngestPart.BatchId batch, int position) {}
-
-    /**
-     * Like {@link #add(long, EventOrigin)}. The event is not stored if a recent one had the same
-     * id.
-     */
-    public EventPlace add(long timeNanos, EventOrigin origin, @Nullable EventId id) {
-        PendingBatch batch = addToBatch(timeNanos, origin, id);
-        return new EventPlace(batch.id, batch.events - 1);
     }
 
     /**

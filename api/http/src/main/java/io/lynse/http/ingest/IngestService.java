@@ -2,6 +2,10 @@ package io.lynse.http.ingest;
 
 import io.lynse.backend.LogBackend;
 import io.lynse.http.scope.ScopedLogBackend;
+import io.lynse.ingest.IngestMeters;
+import io.lynse.ingest.IngestProtocol;
+import io.lynse.ingest.ListenerBatch;
+import io.lynse.ingest.RetryKeys;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -7,6 +7,11 @@ import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.ParsePacer;
+import io.lynse.ingest.BodyScanner;
+import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.IngestLimits;
+import io.lynse.ingest.JoinedLines;
+import io.lynse.ingest.TextSlice;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

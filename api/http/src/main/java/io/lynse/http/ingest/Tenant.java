@@ -2,6 +2,7 @@ package io.lynse.http.ingest;
 
 import io.lynse.error.LynseException;
 import io.lynse.http.error.LogErrors;
+import io.lynse.ingest.EventOrigin;
 import io.lynse.model.Names;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -23,17 +24,17 @@ public final class Tenant {
         return tenant == null || tenant.isEmpty() || tenant.equals(NO_TENANT) ? null : tenant;
     }
 
-    /** Like {@link EventOrigin#fromHeaders}, with the tenant as the stream. */
+    /** Like {@link RequestOrigin#fromHeaders}, with the tenant as the stream. */
     public static EventOrigin origin(HttpServletRequest request) {
         String tenant = stream(request);
-        if (tenant == null) return EventOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
+        if (tenant == null) return RequestOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
         try {
             var _ = Names.collection(tenant);
         } catch (LynseException invalid) {
             throw LogErrors.validation(
                     HEADER + " selects the stream, so it must be one valid index name: " + tenant);
         }
-        EventOrigin origin = EventOrigin.fromHeaders(request, tenant);
+        EventOrigin origin = RequestOrigin.fromHeaders(request, tenant);
         if (!origin.stream().equals(tenant)) {
             throw LogErrors.validation(
                     HEADER + " and X-Index name different streams. Send only one.");

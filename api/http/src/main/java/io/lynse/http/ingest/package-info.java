@@ -1,4 +1,6 @@
-/** Log ingest: decodes request bodies into events, and splits them by shard group. */
+/**
+ * The native ingest routes, and the HTTP side of an ingest request: headers, charset and digest.
+ */
 @NullMarked
 package io.lynse.http.ingest;
 

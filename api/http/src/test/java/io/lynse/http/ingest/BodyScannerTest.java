@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.http.error.HttpRejection;
+import io.lynse.ingest.BodyScanner;
+import io.lynse.ingest.IngestLimits;
+import io.lynse.ingest.TextSlice;
 import io.lynse.memory.RequestMemory;
 
 import org.jspecify.annotations.Nullable;

@@ -53,8 +53,8 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     final List<Long> digests = new CopyOnWriteArrayList<>();
     public volatile @Nullable LynseError failure;
 
-    public IngestFixture(Map<String, Object> settings) {
-        server = new TestServer(new InMemoryDatabases(false), this, settings);
+    public IngestFixture(Map<String, Object> settings, Class<?>... protocols) {
+        server = new TestServer(new InMemoryDatabases(false), this, settings, protocols);
     }
 
     public void reset() {

@@ -3,15 +3,17 @@ package io.lynse.http.ingest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.extract.EpochTimes;
 import io.lynse.http.limit.ParsePacer;
-import io.lynse.http.shipper.protocol.JsonOutline;
-import io.lynse.http.shipper.protocol.ProtobufFields;
+import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.IngestMeters;
+import io.lynse.ingest.IngestProtocol;
+import io.lynse.ingest.InvalidIndexException;
+import io.lynse.ingest.RetryKeys;
+import io.lynse.ingest.TextSlice;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
@@ -22,13 +24,10 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +36,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Checks that work which stores few events or none still reaches the pacer. */
 class ParsePacingTest {
-    private static final int BYTES = 1 << 20;
     private static final EventOrigin ORIGIN = new EventOrigin("main", null, null, null);
 
     /** The pacer reads its clock once for each chance to pause. */
@@ -45,28 +43,6 @@ class ParsePacingTest {
 
     private final ParsePacer pacer = new ParsePacer(clockReads::incrementAndGet);
     private final MemoryBudget heap = new MemoryBudget("on the heap", 1 << 30);
-
-    @ParameterizedTest
-    @CsvSource(
-            quoteCharacter = '`',
-            value = {"\",a,\"", "\",\\\\,\"", "[,[],]", "``,` `,1", "``,1,``"})
-    void skippingOneLongJsonValueCanPause(String start, String repeated, String end) {
-        String value = start + repeated.repeat(BYTES) + end;
-
-        TextSlice skipped = new JsonOutline(TextSlice.of(value), pacer).nextValue();
-
-        assertThat(skipped.text()).isEqualTo(value.strip());
-        assertThat(clockReads).hasValueGreaterThan(BYTES / ParsePacer.STEP_BYTES / 2);
-    }
-
-    @Test
-    void skippingUnknownProtobufFieldsCanPause() throws IOException {
-        byte[] varints = "x\1".repeat(BYTES / 2).getBytes(UTF_8);
-
-        ProtobufFields.forEach(ByteBuffer.wrap(varints), 1, pacer, _ -> {});
-
-        assertThat(clockReads).hasValueGreaterThan(BYTES / ParsePacer.STEP_BYTES);
-    }
 
     @Test
     void refusedEventsCanPause() throws IOException {
@@ -78,7 +54,7 @@ class ParsePacingTest {
     }
 
     @Test
-    void eachLargeEventCanPause() throws IOException {
+    void eachLargeEventCanPause() throws IOException, InvalidIndexException {
         IngestRequest request = request(Duration.ofHours(1));
 
         for (int i = 0; i < 20; i++) {

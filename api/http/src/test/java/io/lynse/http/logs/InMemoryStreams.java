@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A log backend with one shard, which runs the real query engine on events in memory. */
-final class InMemoryStreams implements LogBackend, QueryShard, EventSource, AutoCloseable {
+public final class InMemoryStreams implements LogBackend, QueryShard, EventSource, AutoCloseable {
 
     private record StoredChunk(String stream, EventChunk chunk) {}
 
@@ -34,7 +34,7 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
     volatile Runnable beforeRequest = () -> {};
 
     /** Like {@link #beforeRequest}, with the deadline of the request. */
-    volatile Consumer<Deadline> onRequest = _ -> {};
+    public volatile Consumer<Deadline> onRequest = _ -> {};
 
     @Override
     public List<QueryShard> shards() {

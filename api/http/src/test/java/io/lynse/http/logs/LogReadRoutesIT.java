@@ -459,10 +459,6 @@ class LogReadRoutesIT {
                                     .get("oldest_event")
                                     .isNull())
                     .isTrue();
-            String hec = "/services/collector/event";
-            assertThat(authorized(secured, hec, "Splunk wrong").statusCode()).isEqualTo(401);
-            // The key is accepted, and the route has no GET.
-            assertThat(authorized(secured, hec, "Splunk secret").statusCode()).isEqualTo(404);
         }
     }
 

@@ -17,13 +17,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /** The HTTP API over {@link InMemoryStreams}, with assertions for the envelope. */
-final class LogTestServer implements AutoCloseable {
+public final class LogTestServer implements AutoCloseable {
 
-    final InMemoryStreams streams = new InMemoryStreams();
-    final TestServer http;
+    public final InMemoryStreams streams = new InMemoryStreams();
+    public final TestServer http;
 
-    LogTestServer(Map<String, Object> settings) {
-        http = new TestServer(new InMemoryDatabases(false), streams, settings);
+    public LogTestServer(Map<String, Object> settings, Class<?>... protocols) {
+        http = new TestServer(new InMemoryDatabases(false), streams, settings, protocols);
     }
 
     void ingest(String items) {
@@ -34,7 +34,7 @@ final class LogTestServer implements AutoCloseable {
         return data(http.get("/api/v1" + route));
     }
 
-    void awaitGauge(String name, int expected) throws InterruptedException {
+    public void awaitGauge(String name, int expected) throws InterruptedException {
         var deadline = Deadline.after(Duration.ofMinutes(1));
         while (http.bean(MeterRegistry.class).get(name).gauge().value() != expected) {
             assertThat(deadline.passed()).as("timeout of %s = %d", name, expected).isFalse();
@@ -42,12 +42,12 @@ final class LogTestServer implements AutoCloseable {
         }
     }
 
-    static JsonNode data(HttpResponse<byte[]> response) {
+    public static JsonNode data(HttpResponse<byte[]> response) {
         assertThat(response.statusCode()).as(TestServer.text(response)).isEqualTo(200);
         return TestServer.body(response).get("data");
     }
 
-    static void assertError(HttpResponse<byte[]> response, int status, String code) {
+    public static void assertError(HttpResponse<byte[]> response, int status, String code) {
         assertThat(response.statusCode()).as(TestServer.text(response)).isEqualTo(status);
         assertThat(response.headers().firstValue("content-type")).hasValue("application/json");
         assertThat(response.headers().firstValue("retry-after").isPresent())
@@ -61,7 +61,7 @@ final class LogTestServer implements AutoCloseable {
         assertThat(actual).isEqualTo(JsonMapper.shared().readTree(expected));
     }
 
-    static String encoded(String text) {
+    public static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 

@@ -1,6 +1,6 @@
 package io.lynse.http.meter;
 
-import static io.lynse.http.shipper.DeclaredRoutes.TABLE;
+import static io.lynse.http.routetable.DeclaredRoutes.TABLE;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -37,7 +37,7 @@ class RequestActivityTest {
         activity.record(route(Trait.COUNTS_AS_SEARCH), 200, 1);
         activity.record(route(Trait.COUNTS_AS_SEARCH), 400, 1);
         activity.record(route(Trait.COUNTS_AS_LOG_QUERY), 200, Long.MAX_VALUE);
-        activity.record(TABLE.find("POST", "/logs/_bulk"), 503, 1);
+        activity.record(TABLE.find("POST", "/api/v1/ingest"), 503, 1);
         activity.recordRows(7);
         registry.counter("lynse.logs.ingest.events", "protocol", "a").increment(2);
         registry.counter("lynse.logs.ingest.events", "protocol", "b").increment(3);

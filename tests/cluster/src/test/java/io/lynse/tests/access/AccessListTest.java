@@ -25,7 +25,13 @@ import java.util.stream.Stream;
 class AccessListTest {
 
     private static final List<String> SERVICES =
-            List.of("api/http", "lynse-shard-service", "lynse-coordinator-service", "lynse-node");
+            List.of(
+                    "api/http",
+                    "api/loki",
+                    "api/shippers",
+                    "lynse-shard-service",
+                    "lynse-coordinator-service",
+                    "lynse-node");
 
     @Test
     void everyRouteAndRpcInTheSourcesIsListed() throws IOException {

@@ -55,6 +55,13 @@ final class ArchitectureRules {
                 module("storage", "StorageKnowsEngine"),
                 module("engine", "EngineKnowsHttp"),
                 module("http", "RouteKnowsEngine"),
+                module("events", "EventKnowsEngine"),
+                module("ingest", "IngestKnowsHttp"),
+                module("alerts", "AlertKnowsHttp"),
+                module("snapshots", "SnapshotKnowsEngine"),
+                module("embeddings", "EmbeddingKnowsHttp"),
+                module("loki", "LokiKnowsEngine"),
+                module("shippers", "ShipperKnowsEngine"),
                 module("shard", "ShardKnowsCoordinator"),
                 module("coordinator", "CoordinatorKnowsEngine"),
                 module("node", "NodeKnowsCli"),
@@ -106,6 +113,14 @@ final class ArchitectureRules {
                         "the engine does not use HTTP",
                         mustNotUse("engine", HTTP),
                         "EngineWithHttp"),
+                new ArchitectureRule(
+                        "log ingest does not use Spring",
+                        mustNotUse("ingest", SPRING),
+                        "IngestWithSpring"),
+                new ArchitectureRule(
+                        "log ingest does not use HTTP",
+                        mustNotUse("ingest", HTTP),
+                        "IngestWithServlet"),
                 new ArchitectureRule(
                         "the model does not use Spring",
                         mustNotUse("model", SPRING),
@@ -164,6 +179,7 @@ final class ArchitectureRules {
                                                 // Ingest splits files by the server's own rules.
                                                 layout.packagesUnder("events.model"),
                                                 layout.packagesUnder("events.extract"),
+                                                layout.packagesUnder("events.query"),
                                                 layout.packagesUnder("files"),
                                                 layout.packagesUnder("text"),
                                                 layout.packagesUnder("model"),
@@ -248,6 +264,18 @@ final class ArchitectureRules {
                         usesNoProtobuf("http"),
                         "RouteWithMessage"),
                 new ArchitectureRule(
+                        "Loki's API does not use the protobuf messages of the nodes",
+                        usesNoProtobuf("loki"),
+                        "LokiWithMessage"),
+                new ArchitectureRule(
+                        "the shippers do not use the protobuf messages of the nodes",
+                        usesNoProtobuf("shippers"),
+                        "ShipperWithMessage"),
+                new ArchitectureRule(
+                        "log ingest does not use protobuf messages",
+                        usesNoProtobuf("ingest"),
+                        "IngestWithMessage"),
+                new ArchitectureRule(
                         "the CLI does not use protobuf messages",
                         usesNoProtobuf("cli"),
                         "CommandWithMessage"),
@@ -295,6 +323,7 @@ final class ArchitectureRules {
                 acyclic("storage", "StorageCycle"),
                 acyclic("engine", "Circle"),
                 acyclic("http", "Loop"),
+                acyclic("shippers", "ProtocolCycle"),
                 acyclic("shard", "Round"),
                 acyclic("coordinator", "Orbit"),
                 new ArchitectureRule(

@@ -55,6 +55,7 @@ record Layout(String root) {
                     Map.entry(
                             "alerts",
                             Set.of("events", "query", "config", "backend", "maintenance")),
+                    Map.entry("ingest", Set.of("events", "backend", "maintenance")),
                     Map.entry("streams", Set.of("objectstore", "storage", "events", "query")),
                     Map.entry("config", Set.of("objectstore")),
                     Map.entry("tls", Set.of("config")),
@@ -74,7 +75,12 @@ record Layout(String root) {
                                     "maintenance",
                                     "snapshots",
                                     "embeddings",
-                                    "alerts")),
+                                    "alerts",
+                                    "ingest")),
+                    Map.entry("loki", Set.of("events", "query", "http")),
+                    Map.entry(
+                            "shippers",
+                            Set.of("events", "query", "config", "tls", "ingest", "http")),
                     Map.entry(
                             "shard",
                             Set.of(
@@ -93,7 +99,9 @@ record Layout(String root) {
                                     "embeddings",
                                     "alerts",
                                     "http",
-                                    "qdrant")),
+                                    "qdrant",
+                                    "loki",
+                                    "shippers")),
                     Map.entry(
                             "coordinator",
                             Set.of(
@@ -109,7 +117,9 @@ record Layout(String root) {
                                     "embeddings",
                                     "alerts",
                                     "http",
-                                    "qdrant")),
+                                    "qdrant",
+                                    "loki",
+                                    "shippers")),
                     Map.entry(
                             "node",
                             Set.of(
@@ -141,6 +151,7 @@ record Layout(String root) {
                                     "embeddings",
                                     "alerts",
                                     "http",
+                                    "shippers",
                                     "shard")),
                     Map.entry("qdrant", Set.of("config", "tls", "backend", "embeddings", "http")),
                     Map.entry("cli", Set.of("events")));

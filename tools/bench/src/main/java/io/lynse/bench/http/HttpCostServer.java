@@ -20,6 +20,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.shippers.ShipperRoutes;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -43,7 +44,7 @@ public final class HttpCostServer {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @Import(HttpApi.class)
+    @Import({ShipperRoutes.class, HttpApi.class}) // Every request passes the shippers' filter.
     static class App {
         @Bean
         ServiceInfo serviceInfo() {

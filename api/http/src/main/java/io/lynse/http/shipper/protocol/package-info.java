@@ -1,5 +1,0 @@
-/** The interface of a shipper protocol, and the readers that the protocols share. */
-@NullMarked
-package io.lynse.http.shipper.protocol;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,157 @@
+package io.lynse.loki;
+
+import io.lynse.http.logs.QueryGate;
+import io.lynse.http.logs.RowBuffer;
+import io.lynse.model.Deadline;
+import io.lynse.query.api.RowSink;
+import io.lynse.query.api.TailSession;
+import io.lynse.query.logql.LogEntry;
+import io.lynse.query.logql.LogQl;
+import io.lynse.query.logql.MetricResult;
+import io.lynse.query.logql.Series;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs LogQL through the {@link QueryGate}, and charges the results to the request's memory.
+ * Results are complete before a response starts, so a failure has an error status, and a slow
+ * client holds no permit.
+ */
+final class LokiQueries {
+    // Approximate heap sizes.
+    private static final int ENTRY_BYTES = 320;
+    private static final int LABEL_BYTES = 96;
+    private static final int POINT_BYTES = 16;
+
+    private final LogQl logQl;
+    private final QueryGate gate;
+
+    LokiQueries(LogQl logQl, QueryGate gate) {
+        this.logQl = logQl;
+        this.gate = gate;
+    }
+
+    List<LogEntry> entries(
+            LokiRequest request, String query, int limit, LogQl.Direction direction) {
+        LokiRequest.Range range = request.range();
+        var entries = new ArrayList<LogEntry>();
+        Consumer<LogEntry> sink =
+                entry -> {
+                    request.memory().countHeap(heapBytes(entry));
+                    entries.add(entry);
+                };
+        gate.runQueued(
+                deadline ->
+                        logQl.entries(
+                                query,
+                                range.startNanos(),
+                                range.endNanos(),
+                                limit,
+                                direction,
+                                sink,
+                                deadline));
+        return entries;
+    }
+
+    MetricResult instant(LokiRequest request) {
+        long timeNanos = request.timeNanos("time");
+        return metric(request, deadline -> logQl.instant(request.query(), timeNanos, deadline));
+    }
+
+    MetricResult range(LokiRequest request) {
+        LokiRequest.Range range = request.range();
+        long stepNanos = request.stepNanos();
+        return metric(
+                request,
+                deadline ->
+                        logQl.range(
+                                request.query(),
+                                range.startNanos(),
+                                range.endNanos(),
+                                stepNanos,
+                                deadline));
+    }
+
+    private MetricResult metric(LokiRequest request, Function<Deadline, MetricResult> query) {
+        MetricResult result = gate.runQueued(query);
+        gate.countScanned(result.scanned());
+        for (Series series : result.series())
+            request.memory()
+                    .countHeap((long) POINT_BYTES * series.size() + heapBytes(series.labels()));
+        return result;
+    }
+
+    /** Runs native commands on the entries of a log query, as {@link LogQl#aggregate} does. */
+    List<Map<String, Object>> aggregate(
+            LokiRequest request,
+            LokiRequest.Range range,
+            String query,
+            List<String> labels,
+            String commands) {
+        var rows = new RowBuffer(request.memory(), "Narrow the selector or the time range.");
+        gate.runQueued(
+                deadline ->
+                        logQl.aggregate(
+                                query,
+                                labels,
+                                commands,
+                                range.startNanos(),
+                                range.endNanos(),
+                                rows,
+                                deadline));
+        return rows.rows();
+    }
+
+    /** Starts a live query, and passes its stored matches to the sink. */
+    TailSession tail(LokiRequest request, RowSink stored) {
+        TailSession session =
+                logQl.tail(
+                        request.query(),
+                        request.limit("limit", 100),
+                        request.startNanos(Long.MAX_VALUE, "1h"));
+        try {
+            session.catchUp(stored, gate.deadline());
+            return session;
+        } catch (RuntimeException failure) {
+            session.close();
+            throw failure;
+        }
+    }
+
+    /** Returns a count or a sum. The sum of no values is 0. */
+    static long number(Map<String, Object> row, String column) {
+        return row.get(column) instanceof Number number ? number.longValue() : 0;
+    }
+
+    /** Returns the labels in the column {@link LogQl#STREAM}, and charges them to the request. */
+    static Map<String, String> streamOf(LokiRequest request, Map<String, Object> row) {
+        Map<String, String> labels = LogQl.streamLabels(row);
+        request.memory().countHeap(heapBytes(labels));
+        return labels;
+    }
+
+    /** Returns a label's name as a field name of a native command. */
+    static String quote(String label) {
+        if (!label.matches("[A-Za-z_]\\w*"))
+            throw LokiRequest.invalid("label name", label, "letters, digits and underscores");
+        return "'" + label + "'";
+    }
+
+    static long heapBytes(LogEntry entry) {
+        long bytes = ENTRY_BYTES + 2L * entry.line().length();
+        for (var labels : List.of(entry.stream(), entry.metadata(), entry.parsed(), entry.fields()))
+            bytes += heapBytes(labels);
+        return bytes;
+    }
+
+    static long heapBytes(Map<String, String> labels) {
+        long bytes = 0;
+        for (Map.Entry<String, String> label : labels.entrySet())
+            bytes += LABEL_BYTES + 2L * (label.getKey().length() + label.getValue().length());
+        return bytes;
+    }
+}

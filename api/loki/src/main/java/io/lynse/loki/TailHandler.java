@@ -1,0 +1,105 @@
+package io.lynse.loki;
+
+import io.lynse.http.error.HttpRejection;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.logs.RowBuffer;
+import io.lynse.http.logs.TailRoute;
+import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.RoutePolicy;
+import io.lynse.http.routetable.Trait;
+import io.lynse.http.tomcat.ClientSocket;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.websocket.DeploymentException;
+import jakarta.websocket.server.ServerContainer;
+import jakarta.websocket.server.ServerEndpointConfig;
+
+import org.apache.tomcat.websocket.server.UpgradeUtil;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+import java.io.IOException;
+import java.util.Map;
+
+/**
+ * Upgrades a tail request to a WebSocket. The live query starts before the upgrade, on the
+ * request's thread. It therefore has the caller's scope, its errors have an HTTP status, and it
+ * covers every event that is stored after the handshake.
+ */
+@RestController
+final class TailHandler {
+    private final LokiQueries queries;
+    private final TailRoute sessions;
+
+    TailHandler(LokiQueries queries, TailRoute sessions) {
+        this.queries = queries;
+        this.sessions = sessions;
+    }
+
+    @GetMapping("/loki/api/v1/tail")
+    @RoutePolicy(
+            access = Access.READ,
+            traits = {Trait.SCOPED, Trait.ENDLESS})
+    void tail(HttpServletRequest http, HttpServletResponse response)
+            throws IOException, DeploymentException {
+        if (!UpgradeUtil.isWebSocketUpgradeRequest(http, response))
+            throw LogErrors.validation(
+                    "this route requires a WebSocket; a proxy must pass the Upgrade and Connection"
+                            + " headers");
+        checkOrigin(http);
+        LokiRequest request = LokiRequest.of(http);
+        // Late entries are always delivered, so a valid delay has no effect.
+        request.integer("delay_for", 0, 0, 5);
+
+        TailRoute.Permit permit = sessions.admit(ClientSocket.of(http));
+        TailSocket socket;
+        try {
+            var stored = new RowBuffer(request.memory(), "Lower the limit.");
+            socket = new TailSocket(queries.tail(request, stored), permit, EntryEncoding.of(http));
+            permit.startFollowing();
+            socket.start(stored.rows(), request.memory());
+        } catch (RuntimeException failure) {
+            permit.close();
+            throw failure;
+        }
+        try {
+            upgrade(http, response, socket);
+        } finally {
+            if (response.getStatus() != HttpServletResponse.SC_SWITCHING_PROTOCOLS) socket.cancel();
+        }
+    }
+
+    /**
+     * Browsers apply no same-origin policy to WebSockets, so any web page could read the logs
+     * without this check.
+     */
+    private static void checkOrigin(HttpServletRequest http) {
+        String origin = http.getHeader("Origin");
+        if (origin == null
+                || origin.replaceFirst("^https?://", "").equalsIgnoreCase(http.getHeader("Host")))
+            return;
+        throw new HttpRejection(
+                403, "FORBIDDEN", "the Origin header must be absent or match the Host header");
+    }
+
+    private static void upgrade(
+            HttpServletRequest http, HttpServletResponse response, TailSocket socket)
+            throws IOException, DeploymentException {
+        var configurator =
+                new ServerEndpointConfig.Configurator() {
+                    @Override
+                    public <T> T getEndpointInstance(Class<T> type) {
+                        return type.cast(socket);
+                    }
+                };
+        ServerEndpointConfig config =
+                ServerEndpointConfig.Builder.create(TailSocket.class, http.getServletPath())
+                        .configurator(configurator)
+                        .build();
+        var container =
+                (ServerContainer)
+                        http.getServletContext().getAttribute(ServerContainer.class.getName());
+        container.upgradeHttpToWebSocket(http, response, config, Map.of());
+    }
+}

@@ -1,0 +1,127 @@
+package io.lynse.shippers.elasticsearch;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.events.model.IngestReport;
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.error.LogErrors.LogError;
+import io.lynse.http.ingest.IngestRequest;
+import io.lynse.http.ingest.IngestService;
+import io.lynse.ingest.BodyScanner;
+import io.lynse.model.IdempotencyKey;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** One Elasticsearch bulk request, and its response with one item per action. */
+final class BulkExchange {
+    private static final String INVALID_ACTION = "action_request_validation_exception";
+    private static final int BUFFER_BYTES = 16 << 10;
+
+    /**
+     * By default, these shippers cannot retry single items: they drop the failed items of a
+     * response with status 200, or repeat all items.
+     */
+    private static final List<String> WHOLE_BATCH_AGENTS =
+            List.of("syslog-ng", "Fluent-Bit", "Vector/");
+
+    private final long startNanos = System.nanoTime();
+    private final DocumentEvents documents;
+    private final IngestRequest request;
+    private final String defaultIndex;
+    private final boolean retriesItems;
+    private final BulkItems items;
+
+    BulkExchange(IngestService ingest, HttpServletRequest http, @Nullable String pathIndex)
+            throws IOException {
+        documents = new DocumentEvents(ingest, http);
+        request = documents.request();
+        defaultIndex = pathIndex != null ? pathIndex : documents.defaultIndex();
+        String agent = Objects.toString(http.getHeader("User-Agent"), "");
+        // A client with a key repeats the whole request.
+        retriesItems =
+                http.getHeader(IdempotencyKey.HEADER) == null
+                        && WHOLE_BATCH_AGENTS.stream().noneMatch(agent::startsWith);
+        items = new BulkItems(request);
+    }
+
+    void serve(HttpServletResponse response) throws IOException {
+        readActions(request.scanText());
+        IngestReport report = request.commitEach(retriesItems);
+        var head = new JsonOut(128).raw("{\"took\":");
+        head.number(Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+        LynseError failure = report.failure();
+        if (failure != null) {
+            LogError error = LogErrors.of(failure);
+            if (!retriesItems || error.status() < 500) throw new LynseException(failure);
+            // Some clients read only the HTTP status, and rsyslog reads only the items.
+            if (request.accepted() == 0) {
+                int status = error.code().equals("BACKPRESSURE") ? 429 : error.status();
+                response.setStatus(status);
+                LogErrors.setHeaders(response, error);
+                new DocumentStatus(status, "unavailable_shards_exception", error.message())
+                        .writeMembers(head);
+            }
+        }
+        long itemBytes = items.writeTo(OutputStream.nullOutputStream(), report);
+        head.raw(",\"errors\":" + items.hasErrors() + ",\"items\":[");
+        response.setContentType("application/json");
+        response.setContentLengthLong(head.size() + itemBytes + 2);
+        var out = new BufferedOutputStream(response.getOutputStream(), BUFFER_BYTES);
+        out.write(head.toBytes());
+        items.writeTo(out, report);
+        out.write(new byte[] {']', '}'});
+        out.flush();
+    }
+
+    private void readActions(BodyScanner lines) throws IOException {
+        boolean afterUpdate = false;
+        boolean atAction = false;
+        while (atAction || lines.nextLine()) {
+            atAction = false;
+            BulkAction action = BulkAction.parse(lines.piece());
+            if (action == null) {
+                if (!afterUpdate) throw malformedAction();
+                afterUpdate = false; // the line is the body of the update
+                continue;
+            }
+            afterUpdate = action.name().equals("update");
+            String index =
+                    action.index() == null || action.index().isEmpty()
+                            ? defaultIndex
+                            : action.index();
+            DocumentEvents.Result result;
+            if (!action.stores()) {
+                result = documents.fail(INVALID_ACTION, "log events cannot be updated or deleted");
+            } else if (!lines.nextLine()) {
+                result = documents.fail(INVALID_ACTION, "the action has no document line");
+            } else if (lines.precedingLineEnds() > 1 && BulkAction.parse(lines.piece()) != null) {
+                // The scanner has skipped the blank document, and is at the next action.
+                result = documents.fail(INVALID_ACTION, "the document line is blank");
+                atAction = true;
+            } else {
+                result = documents.add(index, action.id(), lines.piece());
+            }
+            items.add(action, index, result);
+        }
+    }
+
+    private HttpRejection malformedAction() {
+        return LogErrors.validation(
+                "Malformed action line for item "
+                        + (request.accepted() + request.failed() + 1)
+                        + ": expected an object such as {\"index\":{\"_index\":\"app\"}} on one"
+                        + " line. Nothing was stored.");
+    }
+}

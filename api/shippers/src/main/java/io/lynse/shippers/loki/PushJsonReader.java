@@ -1,0 +1,131 @@
+package io.lynse.shippers.loki;
+
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.JsonCursor;
+import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.extract.LineParser;
+import io.lynse.ingest.TextSlice;
+import io.lynse.shippers.protocol.JsonOutline;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads a push request in JSON, one entry at a time. Older libraries send the second form.
+ *
+ * <pre>{@code
+ * {"streams": [{"stream": {"job": "a"}, "values": [["NANOSECONDS", "line", {"trace_id": "b"}]]}]}
+ * {"streams": [{"labels": "{job=\"a\"}", "entries": [{"ts": "RFC 3339", "line": "line"}]}]}
+ * }</pre>
+ */
+final class PushJsonReader {
+    private static final int NAME_BYTES_MAX = 16;
+    private static final TextSlice NO_LABELS = TextSlice.of("{}");
+    private static final String ENTRY_SHAPE =
+            "expected [timestamp, line] or [timestamp, line, metadata]";
+
+    private final PushEvents events;
+    private final LineParser parser;
+
+    PushJsonReader(PushEvents events, LineParser parser) {
+        this.events = events;
+        this.parser = parser;
+    }
+
+    /**
+     * Reads the request.
+     *
+     * @throws JsonSyntaxException if the structure around the entries is invalid
+     */
+    void read(byte[] body) throws IOException {
+        var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
+        TextSlice list = members(json, Set.of("streams")).get("streams");
+        json.expectEnd();
+        if (list == null) throw new JsonSyntaxException("the member streams is missing");
+        var streams = json.open(list);
+        streams.forEachElement(() -> readStream(streams));
+    }
+
+    private void readStream(JsonOutline json) throws IOException {
+        Map<String, TextSlice> members =
+                members(json, Set.of("stream", "labels", "values", "entries"));
+        TextSlice labels =
+                members.getOrDefault("stream", members.getOrDefault("labels", NO_LABELS));
+        TextSlice list = members.getOrDefault("values", members.get("entries"));
+        if (list == null) throw new JsonSyntaxException("a stream has no member values");
+        events.startStream(labels.length(), () -> labels(labels.repair().json()));
+        var entries = json.open(list);
+        entries.forEachElement(
+                () -> {
+                    TextSlice entry = entries.nextValue();
+                    events.addEntry(entry.length(), () -> entry(entry.repair()));
+                });
+    }
+
+    private PushEntry entry(TextSlice text) throws IOException {
+        JsonCursor json = text.json();
+        if (json.peek() == JsonCursor.Kind.OBJECT) return objectEntry(text);
+        json.beginArray();
+        if (!json.nextElement()) throw new InvalidPushException(ENTRY_SHAPE);
+        long time = time(json);
+        if (!json.nextElement()) throw new InvalidPushException(ENTRY_SHAPE);
+        TextSlice line = text(json);
+        if (!json.nextElement()) return new PushEntry(time, line, new LabelSet());
+        LabelSet metadata = labels(json);
+        if (json.nextElement()) throw new InvalidPushException(ENTRY_SHAPE);
+        return new PushEntry(time, line, metadata);
+    }
+
+    private PushEntry objectEntry(TextSlice text) throws IOException {
+        Map<String, TextSlice> members =
+                members(new JsonOutline(text, events.pacer()), Set.of("ts", "line"));
+        TextSlice time = members.get("ts");
+        TextSlice line = members.get("line");
+        if (time == null || line == null) throw new InvalidPushException(ENTRY_SHAPE);
+        return new PushEntry(time(time.json()), text(line.json()), new LabelSet());
+    }
+
+    private long time(JsonCursor json) {
+        TextSlice text = text(json);
+        if (text.length() == 1 && text.bytes()[text.offset()] == '0') return 0;
+        long time = parser.parseTime(text.bytes(), text.offset(), text.length());
+        if (time == EpochTimes.NONE)
+            throw new InvalidPushException(
+                    "the timestamp must be nanoseconds since 1970, as a string");
+        return time;
+    }
+
+    private static LabelSet labels(JsonCursor json) {
+        if (json.peek() != JsonCursor.Kind.OBJECT) {
+            TextSlice text = text(json);
+            // PHP and Lua encode an empty map as an array.
+            return text.text().equals("[]") ? new LabelSet() : LabelText.parse(text);
+        }
+        var labels = new LabelSet();
+        for (json.beginObject(); json.nextMember(); ) labels.put(json.text(), text(json));
+        return labels;
+    }
+
+    /** Returns a string's content, nothing for null, and the JSON text of any other value. */
+    private static TextSlice text(JsonCursor json) {
+        boolean isNull = json.peek() == JsonCursor.Kind.NULL;
+        json.readValue();
+        return isNull ? TextSlice.of("") : TextSlice.of(json);
+    }
+
+    /** Reads an object, and returns the JSON text of the wanted members. */
+    private static Map<String, TextSlice> members(JsonOutline json, Set<String> wanted)
+            throws IOException {
+        var members = new HashMap<String, TextSlice>();
+        json.forEachMember(
+                member -> {
+                    String name = member.textLength() > NAME_BYTES_MAX ? "" : member.name();
+                    TextSlice value = json.nextValue();
+                    if (wanted.contains(name) && members.put(name, value) != null)
+                        throw new JsonSyntaxException("the member " + name + " is repeated");
+                });
+        return members;
+    }
+}

@@ -1,0 +1,237 @@
+package io.lynse.ingest;
+
+import io.lynse.backend.LogBackend;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.extract.LineParser;
+import io.lynse.events.model.EventId;
+import io.lynse.events.model.FieldType;
+import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
+import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.LogEvent;
+import io.lynse.maintenance.retention.ActiveLogSettings;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Routes and encodes events, and counts their outcomes. A subclass decides when the events are
+ * stored and how a failure is retried. Not thread-safe.
+ */
+public abstract class EventCollector {
+    private static final TextSlice DEFAULT_SOURCE = TextSlice.of("http");
+    private static final TextSlice DEFAULT_SOURCE_TYPE = TextSlice.of("raw");
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** A field and its longest name, which the reused event keeps after its part has ended. */
+    private static final int HEAP_PER_FIELD = 400;
+
+    private final LogBackend backend;
+    private final ActiveLogSettings settings;
+    private final int partitionCount;
+    private final IngestMeters meters;
+    private final RequestMemory memory;
+    private final LineParser parser;
+    private final LogEvent event = new LogEvent();
+    private final List<PartBuilder> shards = new ArrayList<>();
+    private long encodedBytes;
+    private int chargedFields;
+    private int accepted;
+    private int failed;
+    private int withoutTimestamp;
+    private int firstFailedEvent = Integer.MAX_VALUE;
+    private @Nullable String firstFailure;
+    private long arrivalMillis = System.currentTimeMillis();
+
+    protected EventCollector(
+            LogBackend backend,
+            ActiveLogSettings settings,
+            IngestMeters meters,
+            RequestMemory memory,
+            ZoneId zone) {
+        this.backend = backend;
+        this.settings = settings;
+        this.meters = meters;
+        this.memory = memory;
+        partitionCount = settings.current().partitionCount();
+        parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, zone);
+        int shardCount = backend.shards().size();
+        if (shardCount == 0) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "the cluster has no shard groups yet", Duration.ofSeconds(1)));
+        }
+        var partMemory = new PartMemory(memory);
+        for (int shard = 0; shard < shardCount; shard++)
+            shards.add(new PartBuilder(shard, memory, partMemory));
+    }
+
+    public RequestMemory memory() {
+        return memory;
+    }
+
+    public LineParser parser() {
+        return parser;
+    }
+
+    /** Sets the time of the following events that have none. The default is the creation time. */
+    public void setArrivalMillis(long arrivalMillis) {
+        this.arrivalMillis = arrivalMillis;
+    }
+
+    /** Starts an event with the given raw line. The caller sets its fields, and then adds it. */
+    public LogEvent start(TextSlice raw) {
+        return event.reset(raw.bytes(), raw.offset(), raw.length());
+    }
+
+    /**
+     * Adds the event that was started last.
+     *
+     * @param timeNanos the event's time, or {@link EpochTimes#NONE} for the receive time
+     */
+    public void add(long timeNanos, EventOrigin origin) {
+        addToBatch(timeNanos, origin, null);
+    }
+
+    /** The place of an event, under which an {@link IngestReport} lists its outcome. */
+    public record EventPlace(IngestPart.BatchId batch, int position) {}
+
+    /**
+     * Like {@link #add(long, EventOrigin)}. The event is not stored if a recent one had the same
+     * id.
+     */
+    public EventPlace add(long timeNanos, EventOrigin origin, @Nullable EventId id) {
+        PendingBatch batch = addToBatch(timeNanos, origin, id);
+        return new EventPlace(batch.id, batch.events - 1);
+    }
+
+    private PendingBatch addToBatch(long timeNanos, EventOrigin origin, @Nullable EventId id) {
+        event.setTime(timeNanos == EpochTimes.NONE ? arrivalMillis * NANOS_PER_MILLI : timeNanos);
+        setBuiltIn(LogEvent.HOST, origin.host(), null);
+        setBuiltIn(LogEvent.SOURCE, origin.source(), DEFAULT_SOURCE);
+        setBuiltIn(LogEvent.SOURCE_TYPE, origin.sourceType(), DEFAULT_SOURCE_TYPE);
+
+        int shard = HostPartition.of(event, partitionCount) % shards.size();
+        PartBuilder parts = shards.get(shard);
+        long bytesBefore = parts.totalBytes();
+        PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
+        long addedBytes = parts.totalBytes() - bytesBefore;
+        encodedBytes += addedBytes;
+        batch.events++;
+        batch.rawBytes += event.rawLength();
+        if (timeNanos == EpochTimes.NONE) batch.withoutTimestamp++;
+        if (event.find(LogEvent.HOST) == null) batch.withoutHost++;
+        accepted++;
+        afterEvent(addedBytes);
+        return batch;
+    }
+
+    /** Is called after each event, with its encoded size. The size of a refused event is 0. */
+    protected void afterEvent(long addedBytes) {
+        int fields = event.fieldCapacity() + parser.fieldCapacity();
+        if (fields > chargedFields) {
+            memory.countHeap((long) HEAP_PER_FIELD * (fields - chargedFields));
+            chargedFields = fields;
+        }
+    }
+
+    /** Returns the encoded size of the events, each with its own copy of shared fields. */
+    public long encodedBytes() {
+        return encodedBytes;
+    }
+
+    private void setBuiltIn(String name, @Nullable TextSlice given, @Nullable TextSlice fallback) {
+        TextSlice value = given != null ? given : event.find(name) == null ? fallback : null;
+        if (value != null)
+            event.set(name, FieldType.STRING, value.bytes(), value.offset(), value.length());
+    }
+
+    /** Counts an event that is refused. */
+    public void fail(String reason) {
+        fail(accepted + failed + 1, 1, reason);
+        afterEvent(0);
+    }
+
+    private void fail(int firstEvent, int events, String reason) {
+        failed += events;
+        if (firstEvent >= firstFailedEvent) return;
+        firstFailedEvent = firstEvent;
+        firstFailure = "event " + firstEvent + ": " + reason;
+    }
+
+    public int accepted() {
+        return accepted;
+    }
+
+    public int failed() {
+        return failed;
+    }
+
+    /** Returns the number of accepted events that got the arrival time, after the commit. */
+    public int withoutTimestamp() {
+        return withoutTimestamp;
+    }
+
+    /** Returns the position of the first refused event, counted from 0, if there is one. */
+    public int firstFailurePosition() {
+        return firstFailedEvent - 1;
+    }
+
+    /** Returns why the first refused event was refused, or null if there is none. */
+    public @Nullable String firstFailure() {
+        return firstFailure;
+    }
+
+    protected int shardCount() {
+        return shards.size();
+    }
+
+    protected List<IngestPart> finishParts() {
+        var parts = new ArrayList<IngestPart>();
+        for (PartBuilder shard : shards) parts.addAll(shard.finish());
+        return parts;
+    }
+
+    protected IngestReport store(Ingest ingest, Deadline deadline) {
+        if (ingest.parts().isEmpty()) return new IngestReport(ingest);
+        IngestReport report = backend.ingest(ingest, memory, deadline);
+        settings.onEventsStored();
+        return report;
+    }
+
+    /** Counts the final outcomes of some parts. Each part must be counted only once. */
+    protected void countOutcomes(List<IngestPart> parts, IngestReport report) {
+        for (IngestPart part : parts) {
+            for (PendingBatch batch : shards.get(part.shard()).batches()) {
+                if (batch.id.part() == part.number()) count(batch, report.outcome(batch.id));
+            }
+        }
+        if (report.failure() == null) meters.failed().increment(failed);
+    }
+
+    private void count(PendingBatch batch, IngestReport.Outcome outcome) {
+        switch (outcome) {
+            // Repeated ids count too, because their events are acknowledged.
+            case IngestReport.Stored _ -> {
+                withoutTimestamp += batch.withoutTimestamp;
+                meters.accepted().increment(batch.events);
+                meters.bytes().increment((double) batch.rawBytes);
+                meters.withoutTimestamp().increment(batch.withoutTimestamp);
+                meters.withoutHost().increment(batch.withoutHost);
+            }
+            case IngestReport.Refused(String reason) -> {
+                accepted -= batch.events;
+                fail(batch.firstEvent, batch.events, reason);
+            }
+            case IngestReport.Failed _ -> accepted -= batch.events;
+        }
+    }
+}
