@@ -4,6 +4,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.backend.Backend;
 import io.lynse.config.settings.HealthSettings;
 import io.lynse.config.settings.HttpApiSettings;
+import io.lynse.config.settings.MaintenanceSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.coordinator.admin.AddressChangeService;
 import io.lynse.coordinator.admin.ForcePromotionService;
@@ -288,6 +289,7 @@ public class CoordinatorNode {
             LeaseElector lease,
             SnapshotService snapshots,
             LogSettingsService settings,
+            MaintenanceSettings maintenance,
             MeterRegistry registry) {
         return new CompactionLoop(
                 backend.catalog(),
@@ -299,7 +301,8 @@ public class CoordinatorNode {
                         settings::rowExpiryTime,
                         InstantSource.system(),
                         registry),
-                () -> lease.heldLease().isPresent() && snapshots.isIdle());
+                () -> lease.heldLease().isPresent() && snapshots.isIdle(),
+                maintenance.compactionInterval());
     }
 
     @Bean

@@ -4,6 +4,7 @@ import io.lynse.backend.Backend;
 import io.lynse.config.settings.GrpcSettings;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.config.settings.MaintenanceSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.engine.Engine;
@@ -260,6 +261,7 @@ public class ShardNode {
             MemberRuntime member,
             SnapshotService snapshots,
             LogSettingsService settings,
+            MaintenanceSettings maintenance,
             MeterRegistry registry) {
         return new CompactionLoop(
                 backend.catalog(),
@@ -273,7 +275,8 @@ public class ShardNode {
                         registry),
                 () ->
                         member.membership().state().persistent().assignment() == null
-                                && snapshots.isIdle());
+                                && snapshots.isIdle(),
+                maintenance.compactionInterval());
     }
 
     @Bean

@@ -18,4 +18,10 @@ public record MaintenanceSettings(
                                     + " [sweeps](../operations/backup.md#delete-backups-and-free-their-space)"
                                     + " of the object store.")
                 @DefaultValue("1h")
-                Duration sweepInterval) {}
+                Duration sweepInterval,
+        @Setting(
+                        help =
+                                "Time between two checks for [expired rows](../guides/expiry.md)"
+                                        + " and for automatic compaction.")
+                @DefaultValue("15s")
+                Duration compactionInterval) {}

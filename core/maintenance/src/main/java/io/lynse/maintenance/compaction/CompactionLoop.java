@@ -32,7 +32,6 @@ public final class CompactionLoop implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CompactionLoop.class);
 
-    private static final Duration INTERVAL = Duration.ofSeconds(15);
     private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(1);
 
@@ -55,8 +54,7 @@ public final class CompactionLoop implements AutoCloseable {
     private final MaintenanceOperations maintenance;
     private final Step expiry;
     private final BooleanSupplier mayCompact;
-    private final PeriodicTask task =
-            new PeriodicTask("lynse-auto-compaction", INTERVAL, this::runOnce);
+    private final PeriodicTask task;
 
     /** When each collection was first seen with deleted rows. Only the loop's thread uses it. */
     private final Map<CollectionId, Long> deletedSinceNanos = new HashMap<>();
@@ -72,12 +70,18 @@ public final class CompactionLoop implements AutoCloseable {
             ReadOperations reads,
             MaintenanceOperations maintenance,
             Step expiry,
-            BooleanSupplier mayCompact) {
+            BooleanSupplier mayCompact,
+            Duration interval) {
+        if (!interval.isPositive()) {
+            throw new IllegalArgumentException(
+                    "lynse.compaction-interval must be positive: " + interval);
+        }
         this.catalog = catalog;
         this.reads = reads;
         this.maintenance = maintenance;
         this.expiry = expiry;
         this.mayCompact = mayCompact;
+        task = new PeriodicTask("lynse-auto-compaction", interval, this::runOnce);
     }
 
     public void start() {

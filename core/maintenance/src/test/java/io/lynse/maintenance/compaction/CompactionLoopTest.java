@@ -47,7 +47,8 @@ class CompactionLoopTest {
                             return held;
                         }
                     },
-                    () -> mayCompact);
+                    () -> mayCompact,
+                    Duration.ofSeconds(15));
 
     @ParameterizedTest
     @CsvSource({
