@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /**
  * Checks that the metadata of three owners stays linearizable while owners are killed, paused and
@@ -26,6 +24,7 @@ class LinearizabilityRun {
 
     private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
     private static final int SEEDS = Integer.getInteger("lynse.seeds", 1);
+    private static final int FAULTS_OF_EACH_KIND = Integer.getInteger("lynse.faults", 3);
 
     @Test
     void metadataIsLinearizable() throws Exception {
@@ -48,37 +47,18 @@ class LinearizabilityRun {
         long start = System.nanoTime();
         LinearizabilityTrial.Result record;
         try {
-            record = LinearizabilityTrial.run(seed, directory);
+            record = LinearizabilityTrial.run(seed, FAULTS_OF_EACH_KIND, directory);
         } catch (RuntimeException | AssertionError failed) {
             failed.printStackTrace(System.out);
             return failed.toString();
         }
         long runEnd = System.nanoTime();
-        Files.write(directory.resolve("history.txt"), record.lines());
-        String failure = checkHistory(record.history(), directory);
+
+        String failure = record.check(directory).orElse(null);
         System.out.printf(
                 "seed %d: %s; run %.1f s, checked %.1f s%n",
                 seed, record.summary(), (runEnd - start) / 1e9, (System.nanoTime() - runEnd) / 1e9);
         return failure != null ? failure : findUndetectedMutation(record.history(), seed);
-    }
-
-    private static @Nullable String checkHistory(CallHistory history, Path directory)
-            throws IOException {
-        return switch (history.check()) {
-            case Verdict.Linearizable _ ->
-                    history.tornReads().map(reads -> "torn reads: " + reads).orElse(null);
-            case Verdict.Undecided(int configurations) ->
-                    "undecided after " + configurations + " configurations";
-            case Verdict.Violation<Call, CallResult>(var longest, var stuck) -> {
-                Path file = directory.resolve("violation.txt");
-                Files.write(
-                        file,
-                        Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck))
-                                .map(Object::toString)
-                                .toList());
-                yield "the history is not linearizable; see " + file;
-            }
-        };
     }
 
     /**

@@ -10,22 +10,27 @@ import io.lynse.coordinator.metadata.RaftMetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
+import io.lynse.tests.linearizability.Checker.Verdict;
 import io.lynse.tests.linearizability.HistoryOperation.Outcome;
 import io.lynse.wire.v1.ReadImageReply;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -44,7 +49,8 @@ final class LinearizabilityTrial implements AutoCloseable {
      * @param faults the fault history
      * @param notExecuted the calls that were reported as not executed
      */
-    record Result(CallHistory history, List<String> faults, List<String> notExecuted) {
+    record Result(
+            CallHistory history, int faultCount, List<String> faults, List<String> notExecuted) {
 
         List<String> lines() {
             return Stream.of(
@@ -84,16 +90,38 @@ final class LinearizabilityTrial implements AutoCloseable {
                             rejected,
                             unknown,
                             notExecuted.size(),
-                            FAULTS_OF_EACH_KIND * OwnerFault.Kind.values().length);
+                            faultCount);
+        }
+
+        /**
+         * Writes the history into the directory and checks it. Returns the failure, if there is
+         * one.
+         */
+        Optional<String> check(Path directory) throws IOException {
+            Files.write(directory.resolve("history.txt"), lines());
+            return switch (history.check()) {
+                case Verdict.Linearizable _ ->
+                        history.tornReads().map(reads -> "torn reads: " + reads);
+                case Verdict.Undecided(int configurations) ->
+                        Optional.of("undecided after " + configurations + " configurations");
+                case Verdict.Violation<Call, CallResult>(var longest, var stuck) -> {
+                    Path file = directory.resolve("violation.txt");
+                    Files.write(
+                            file,
+                            Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck))
+                                    .map(Object::toString)
+                                    .toList());
+                    yield Optional.of("the history is not linearizable; see " + file);
+                }
+            };
         }
     }
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int COORDINATORS = 2;
     private static final int CLIENTS_EACH = 2;
     private static final int COUNTERS = 3;
-    // Kills, pauses and partitions.
-    private static final int FAULTS_OF_EACH_KIND = Integer.getInteger("lynse.faults", 3);
+
     private static final int COMPLETED_CALLS_MIN = 200;
 
     private final Random random;
@@ -121,21 +149,29 @@ final class LinearizabilityTrial implements AutoCloseable {
     /**
      * Runs one seed.
      *
+     * @param faultsOfEachKind the number of kills, of pauses and of partitions
      * @param directory the directory for the owners' data and logs
      */
-    static Result run(long seed, Path directory) throws IOException, InterruptedException {
+    static Result run(long seed, int faultsOfEachKind, Path directory)
+            throws IOException, InterruptedException {
         try (var trial = new LinearizabilityTrial(seed, directory)) {
-            return trial.run();
+            return trial.run(faultsOfEachKind);
         }
     }
 
-    private Result run() throws IOException, InterruptedException {
+    private Result run(int faultsOfEachKind) throws IOException, InterruptedException {
         owners.start();
         for (int i = 0; i < COORDINATORS; i++) coordinators.add(coordinator(i));
         declareCounters(coordinators.getFirst());
         MetadataState initial =
-                MetadataState.of(coordinators.getFirst().confirmedImage(Deadline.after(TIMEOUT)));
+                MetadataState.of(
+                        withRetry(
+                                () ->
+                                        coordinators
+                                                .getFirst()
+                                                .confirmedImage(Deadline.after(TIMEOUT))));
         List<RecordingClient> all = clients(initial);
+        List<OwnerFault> plan;
         List<String> faults;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
@@ -146,11 +182,14 @@ final class LinearizabilityTrial implements AutoCloseable {
                             owners,
                             () -> completedCalls(all),
                             new Random(random.nextLong()));
-            faults =
-                    injector.injectAll(
-                            OwnerFault.plan(random, OwnerProcesses.COUNT, FAULTS_OF_EACH_KIND));
-            await().atMost(TIMEOUT).until(() -> completedCalls(all) >= COMPLETED_CALLS_MIN);
-            all.forEach(RecordingClient::stop);
+            plan = OwnerFault.plan(random, OwnerProcesses.COUNT, faultsOfEachKind);
+            try {
+                faults = injector.injectAll(plan);
+                await().atMost(TIMEOUT).until(() -> completedCalls(all) >= COMPLETED_CALLS_MIN);
+            } finally {
+                // Closing the executor waits for the clients.
+                all.forEach(RecordingClient::stop);
+            }
             for (Future<?> each : running) each.get();
         } catch (ExecutionException failed) {
             throw new IllegalStateException("a client got an unexpected error", failed);
@@ -163,6 +202,7 @@ final class LinearizabilityTrial implements AutoCloseable {
         all.forEach(client -> operations.addAll(client.operations()));
         return new Result(
                 new CallHistory(initial, operations),
+                plan.size(),
                 faults,
                 all.stream().flatMap(client -> client.notExecuted().stream()).toList());
     }
@@ -229,16 +269,24 @@ final class LinearizabilityTrial implements AutoCloseable {
     }
 
     private static void declareCounters(RaftMetadataAuthority coordinator) {
-        coordinator.propose(
-                new Command.CreateDatabase(MetadataState.COUNTERS_DATABASE),
-                Deadline.after(TIMEOUT));
+        var commands = new ArrayList<Command>();
+        commands.add(new Command.CreateDatabase(MetadataState.COUNTERS_DATABASE));
         for (int i = 0; i < COUNTERS; i++) {
             var name = new CollectionName(MetadataState.COUNTERS_DATABASE, "c" + i);
-            coordinator.propose(
+            commands.add(
                     new Command.DeclareCollection(
-                            name, new CollectionSpec(0, ElementType.FLOAT32, null), null),
-                    Deadline.after(TIMEOUT));
+                            name, new CollectionSpec(0, ElementType.FLOAT32, null), null));
         }
+        for (Command command : commands)
+            withRetry(() -> coordinator.propose(command, Deadline.after(TIMEOUT)));
+    }
+
+    /** Retries an idempotent call, because a slow machine can cause an election at any time. */
+    private static <T> T withRetry(Callable<T> call) {
+        return await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreException(LynseException.class)
+                .until(call, _ -> true);
     }
 
     private List<RecordingClient> clients(MetadataState initial) {

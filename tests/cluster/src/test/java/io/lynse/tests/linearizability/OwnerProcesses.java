@@ -22,7 +22,11 @@ import java.util.stream.IntStream;
 final class OwnerProcesses implements AutoCloseable {
 
     static final int COUNT = 3;
-    private static final long TIMEOUT_MILLIS = 300;
+
+    /** The search for the leader must not delay a fault while an owner is paused. */
+    private static final long DESCRIBE_TIMEOUT_MILLIS = 300;
+
+    private static final long READ_TIMEOUT_MILLIS = 30_000;
 
     private final List<OwnerProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -54,7 +58,8 @@ final class OwnerProcesses implements AutoCloseable {
         for (int owner = 0; owner < COUNT; owner++) {
             try {
                 OwnerReport report =
-                        stub(owner).describe(DescribeOwnerRequest.getDefaultInstance());
+                        stub(owner, DESCRIBE_TIMEOUT_MILLIS)
+                                .describe(DescribeOwnerRequest.getDefaultInstance());
                 if (report.getRole().equals("leader")) claims.add(new LeaderClaim(owner, report));
             } catch (StatusRuntimeException unresponsive) {
                 channels.get(owner).resetConnectBackoff();
@@ -71,15 +76,15 @@ final class OwnerProcesses implements AutoCloseable {
                 .mapToObj(
                         owner -> {
                             channels.get(owner).resetConnectBackoff();
-                            return stub(owner)
+                            return stub(owner, READ_TIMEOUT_MILLIS)
                                     .read(ReadImageRequest.newBuilder().setStale(true).build());
                         })
                 .toList();
     }
 
-    private MetadataOwnerGrpc.MetadataOwnerBlockingStub stub(int owner) {
+    private MetadataOwnerGrpc.MetadataOwnerBlockingStub stub(int owner, long timeoutMillis) {
         return MetadataOwnerGrpc.newBlockingStub(channels.get(owner))
-                .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     @Override
