@@ -15,6 +15,8 @@ import io.lynse.http.routetable.RouteTable;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.ClusterJson;
+import io.lynse.tests.inprocess.EqualNode;
 import io.lynse.tests.inprocess.LiveRoutes;
 import io.lynse.tests.inprocess.Server;
 
@@ -107,14 +109,7 @@ class AccessMatrixIT {
                         .as(path)
                         .isEqualTo(403);
             }
-            Path config =
-                    Files.writeString(
-                            directory.resolve("cluster.json"),
-                            """
-                            {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []}],
-                             "metadata_owners": ["%1$s"]}
-                            """
-                                    .formatted(node.api().base()));
+            Path config = ClusterJson.write(directory, List.of(node.api().base()));
             try (Server leader = coordinator(config, "leader")) {
                 checkRoutes(serving(leader), GRANTED);
                 try (Server standby = coordinator(config, "standby")) {
@@ -128,28 +123,11 @@ class AccessMatrixIT {
 
     @Test
     void anEqualNode() throws Exception {
-        List<Integer> ports = FreePorts.find(2);
-        Path config =
-                Files.writeString(
-                        directory.resolve("node.yaml"),
-                        """
-                        api_key: %2$s
-                        api_keys_file: %3$s
-                        cluster:
-                          node_id: only
-                          roles: [meta, ingest, query]
-                          seeds: ["127.0.0.1:%1$d"]
-                          grpc_port: %1$d
-                          groups: 1
-                          replication_factor: 1
-                        """
-                                .formatted(ports.get(1), NODE, keysFile));
-        try (Server node =
-                Server.equalNode(config, directory.resolve("data"), LOOPBACK, ports.get(0))) {
-            checkRoutes(serving(node), GRANTED);
-            checkEveryListedRouteIsDeclared(node);
+        try (var node = EqualNode.seed(directory, "only", EqualNode.keys(NODE, keysFile))) {
+            checkRoutes(serving(node.server()), GRANTED);
+            checkEveryListedRouteIsDeclared(node.server());
             checkRolesThatDependOnTheBody(node.api());
-            checkRpcs(ports.get(1));
+            checkRpcs(node.clusterPort());
         }
     }
 

@@ -17,10 +17,12 @@ import io.lynse.qdrant.rest.RestRoute;
 import io.lynse.qdrant.rest.RestRoutes;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.inprocess.EqualNode;
 import io.lynse.tests.inprocess.LiveRoutes;
 import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.SharedLayouts;
+import io.lynse.tests.processes.SharedServers;
 import io.qdrant.client.grpc.Common.Condition;
 import io.qdrant.client.grpc.Common.Filter;
 import io.qdrant.client.grpc.Points.DeletePoints;
@@ -31,14 +33,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ import java.util.regex.Pattern;
  * collection.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(SharedServers.class)
 class DeletionsIT {
     private static final String PAGE = "docs/reference/deletions.md";
     private static final String UNKNOWN = "preview";
@@ -82,7 +84,7 @@ class DeletionsIT {
     /** For each route of the table, the members of a request that deletes or overwrites. */
     private static final String MEMBERS =
             """
-            /api/v1/query 'q': 'index=c | delete'
+            /api/v1/query 'q': 'index=deletions | delete'
             /api/v1/query/stream 'q': '| makeresults | outputlookup users'
             /cluster/set-retention 'retention': '1ms', 'confirm': true
             /delete ~, 'ids': [1]
@@ -97,10 +99,10 @@ class DeletionsIT {
             /drop_collection ~
             /restore_collection ~, 'snapshot_path': 'old', 'overwrite': true
             /import_collection ~, 'export_path': 'old', 'overwrite': true
-            /drop_database 'database_name': 'db'
-            /delete_database 'database_name': 'db'
-            /restore_database 'database_name': 'db', 'snapshot_path': 'old', 'overwrite': true
-            /create_database 'database_name': 'db', 'drop_if_exists': true
+            /drop_database 'database_name': 'deletions'
+            /delete_database 'database_name': 'deletions'
+            /restore_database 'database_name': 'deletions', 'snapshot_path': 'old', 'overwrite': true
+            /create_database 'database_name': 'deletions', 'drop_if_exists': true
             /cluster/backup/delete 'name': 'old'
             /cluster/backup/sweep 'dry_run': false
             /cluster/force-promote 'group': 'g00', 'to': 'only', 'accept_data_loss': true
@@ -124,7 +126,6 @@ class DeletionsIT {
                     "POST /write_blob",
                     "PUT /api/v1/lookups/{}");
 
-    private Server node;
     private Api api;
     private Api qdrant;
     private QdrantChannel grpc;
@@ -132,40 +133,24 @@ class DeletionsIT {
     private List<String> initialData;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        List<Integer> ports = FreePorts.find(4);
-        Path config =
-                Files.writeString(
-                        directory.resolve("node.yaml"),
-                        """
-                        cluster:
-                          node_id: only
-                          roles: [meta, ingest, query]
-                          seeds: ["127.0.0.1:%1$d"]
-                          grpc_port: %1$d
-                          groups: 1
-                          replication_factor: 1
-                        qdrant:
-                          http_port: %2$d
-                          grpc_port: %3$d
-                        """
-                                .formatted(ports.get(1), ports.get(2), ports.get(3)));
-        node = Server.equalNode(config, directory.resolve("data"), "127.0.0.1", ports.get(0));
+    void start(SharedLayouts layouts) throws IOException {
+        EqualNode node = layouts.equalNode();
         api = node.api();
-        qdrant = Api.at(ports.get(2)).withTimeout(Server.TIMEOUT);
-        grpc = QdrantChannel.at(ports.get(3));
+        qdrant = Api.at(node.qdrantRestPort()).withTimeout(Server.TIMEOUT);
+        grpc = QdrantChannel.at(node.qdrantGrpcPort());
         operations =
                 new QdrantApi(
-                        node.context().getBean(Backend.class),
-                        node.context().getBean(RouteContext.class));
+                        node.server().context().getBean(Backend.class),
+                        node.server().context().getBean(RouteContext.class));
         load();
         initialData = data();
     }
 
     private void load() throws IOException {
-        api.callWithRetry("/create_database", Map.of("database_name", "db"));
+        api.callWithRetry("/create_database", Map.of("database_name", "deletions"));
         api.callWithRetry(
-                "/required_collection", Map.of("database_name", "db", "collection_name", "c"));
+                "/required_collection",
+                Map.of("database_name", "deletions", "collection_name", "c"));
         await().atMost(Server.TIMEOUT)
                 .until(
                         () ->
@@ -180,14 +165,17 @@ class DeletionsIT {
                 api,
                 "POST /required_collection",
                 "{~, 'expire_field': 'created', 'expire_after': '30d'}");
-        read(api, "POST /write_blob?database_name=db&collection_name=c&key=model", "weights");
-        read(api, "PUT /api/v1/lookups/c", "user\nu1\n");
+        read(
+                api,
+                "POST /write_blob?database_name=deletions&collection_name=c&key=model",
+                "weights");
+        read(api, "PUT /api/v1/lookups/deletions", "user\nu1\n");
         read(api, "PUT /api/v1/lookups/users", "user,session\nu1,\n");
         read(
                 api,
                 "POST /api/v1/ingest",
-                "[{'index': 'c', 'event': 'user=u0 session=*'}, {'index': 'c', 'event': 'user=u1"
-                        + " session=s1'}]");
+                "[{'index': 'deletions', 'event': 'user=u0 session=*'}, {'index': 'deletions',"
+                        + " 'event': 'user=u1 session=s1'}]");
         read(qdrant, "PUT /collections/points", "{'vectors': {'size': 1, 'distance': 'Dot'}}");
         read(
                 qdrant,
@@ -205,12 +193,12 @@ class DeletionsIT {
                         .at("/config/properties")
                         .toString());
         data.add(
-                read(api, "GET /read_blob?database_name=db&collection_name=c&key=model", "")
+                read(api, "GET /read_blob?database_name=deletions&collection_name=c&key=model", "")
                         .text());
-        data.add(read(api, "GET /api/v1/lookups/c", "").text());
+        data.add(read(api, "GET /api/v1/lookups/deletions", "").text());
         data.add(read(api, "GET /api/v1/lookups/users", "").text());
         data.add(
-                read(api, "POST /api/v1/query", "{'q': 'index=c'}")
+                read(api, "POST /api/v1/query", "{'q': 'index=deletions'}")
                         .json()
                         .at("/data/events")
                         .toString());
@@ -226,7 +214,6 @@ class DeletionsIT {
     @AfterAll
     void stop() {
         grpc.close();
-        node.close();
     }
 
     static Set<String> listedRoutes() throws IOException {
@@ -279,7 +266,7 @@ class DeletionsIT {
     @ParameterizedTest
     @MethodSource("listedRoutes")
     void aListedRouteRefusesUnknownParts(String route) throws IOException {
-        String target = route.replace("{}", "c");
+        String target = route.replace("{}", "deletions");
         if (BINARY.contains(route)) {
             assertRefused(send(api, target + "?" + UNKNOWN + "=true", "a\n1\n"), UNKNOWN);
         } else {
@@ -333,19 +320,19 @@ class DeletionsIT {
             quoteCharacter = '^',
             textBlock =
                     """
-                    /api/v1/query; until; 'q': 'index=c | delete', 'until': '-5d'
-                    /api/v1/query; since; 'q': 'index=c | delete', 'since': '1h'
-                    /api/v1/query; DryRun; 'q': 'index=c | delete', 'DryRun': true
-                    /api/v1/query; dry_run; 'q': 'index=c | delete', 'dry_run': null
-                    /api/v1/query; dry_run; 'q': 'index=c | delete', 'dry_run': ''
-                    /api/v1/query; to:; 'q': 'index=c | delete', 'to': ''
-                    /api/v1/query; from:; 'q': 'index=c | delete', 'from': null
-                    /api/v1/query; latest; 'q': 'index=c | delete', 'to': '+1d', 'latest': '-5d'
-                    /api/v1/query; limit; 'q': 'index=c | delete', 'limit': 1
-                    /api/v1/query; offset; 'q': 'index=c | delete', 'offset': 1
-                    /api/v1/query; session; 'q': 'index=c [search index=c user=u0 | fields session] | delete'
-                    /api/v1/query; sesion; 'q': 'index=c [search index=c user=u0 | fields sesion index] | delete'
-                    /api/v1/query; session; 'q': 'index=c [inputlookup users] | delete'
+                    /api/v1/query; until; 'q': 'index=deletions | delete', 'until': '-5d'
+                    /api/v1/query; since; 'q': 'index=deletions | delete', 'since': '1h'
+                    /api/v1/query; DryRun; 'q': 'index=deletions | delete', 'DryRun': true
+                    /api/v1/query; dry_run; 'q': 'index=deletions | delete', 'dry_run': null
+                    /api/v1/query; dry_run; 'q': 'index=deletions | delete', 'dry_run': ''
+                    /api/v1/query; to:; 'q': 'index=deletions | delete', 'to': ''
+                    /api/v1/query; from:; 'q': 'index=deletions | delete', 'from': null
+                    /api/v1/query; latest; 'q': 'index=deletions | delete', 'to': '+1d', 'latest': '-5d'
+                    /api/v1/query; limit; 'q': 'index=deletions | delete', 'limit': 1
+                    /api/v1/query; offset; 'q': 'index=deletions | delete', 'offset': 1
+                    /api/v1/query; session; 'q': 'index=deletions [search index=deletions user=u0 | fields session] | delete'
+                    /api/v1/query; sesion; 'q': 'index=deletions [search index=deletions user=u0 | fields sesion index] | delete'
+                    /api/v1/query; session; 'q': 'index=deletions [inputlookup users] | delete'
                     /api/v1/query; DryRun; 'q': '| makeresults | outputlookup users', 'DryRun': true
                     /delete; where; ~, 'ids': [1], 'where': null
                     /delete; where; ~, 'where': ''
@@ -357,7 +344,7 @@ class DeletionsIT {
                     /replace; mode; ~, 'ids': [1], 'vectors': [[9]], 'mode': null
                     /cluster/backup/sweep; dry_run; 'dry_run': null
                     /cluster/set-retention; stream; 'stream': '', 'retention': '1ms', 'confirm': true
-                    /cluster/set-retention; retention; 'stream': 'c', 'retention': null, 'max_size': '1gb'
+                    /cluster/set-retention; retention; 'stream': 'deletions', 'retention': null, 'max_size': '1gb'
                     /required_collection; expire_after; ~, 'expire_after': ''
                     /required_collection; expire_after; ~, 'properties': {'expire_after': ''}
                     /required_collection; expire_after; ~, 'expire_field': 'n', 'expire_after': null
@@ -375,7 +362,7 @@ class DeletionsIT {
 
     @Test
     void aPathParameterDoesNotShortenAName() throws IOException {
-        assertRefused(send(api, "DELETE /api/v1/lookups/c;old", ""), "semicolon");
+        assertRefused(send(api, "DELETE /api/v1/lookups/deletions;old", ""), "semicolon");
     }
 
     @Test
@@ -394,8 +381,8 @@ class DeletionsIT {
     @Test
     void theRequestsOfTheCommandLineAndALookupTableSelectEvents() throws IOException {
         String body =
-                "{'q': 'index=c [inputlookup c] | delete', 'timezone': 'UTC', 'from': '-1d',"
-                        + " 'to': '+1d', 'limit': 1000, 'dry_run': true}";
+                "{'q': 'index=deletions [inputlookup deletions] | delete', 'timezone': 'UTC',"
+                        + " 'from': '-1d', 'to': '+1d', 'limit': 1000, 'dry_run': true}";
 
         assertThat(read(api, "POST /api/v1/query", body).json().at("/meta/matched").asInt())
                 .isOne();
@@ -405,11 +392,11 @@ class DeletionsIT {
     void theLokiAndElasticsearchApisDeleteNothing() throws IOException {
         for (String request :
                 List.of(
-                        "POST /loki/api/v1/delete?query=%7Bindex%3D%22c%22%7D&start=0",
-                        "POST /c/_delete_by_query",
-                        "DELETE /c",
-                        "DELETE /c/_doc/1",
-                        "DELETE /_data_stream/c")) {
+                        "POST /loki/api/v1/delete?query=%7Bindex%3D%22deletions%22%7D&start=0",
+                        "POST /deletions/_delete_by_query",
+                        "DELETE /deletions",
+                        "DELETE /deletions/_doc/1",
+                        "DELETE /_data_stream/deletions")) {
             assertThat(send(api, request, "{}").status()).as(request).isGreaterThanOrEqualTo(400);
         }
     }
@@ -429,7 +416,7 @@ class DeletionsIT {
     private static ApiResponse send(Api port, String request, String body) throws IOException {
         String[] parts = request.split(" ", 2);
         String json =
-                body.replace("~", "'database_name': 'db', 'collection_name': 'c'")
+                body.replace("~", "'database_name': 'deletions', 'collection_name': 'c'")
                         .replace('\'', '"');
         return port.send(
                 parts[0],

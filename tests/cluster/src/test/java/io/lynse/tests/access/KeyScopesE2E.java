@@ -10,6 +10,8 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.ClusterJson;
+import io.lynse.tests.inprocess.EqualNode;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.Test;
@@ -34,14 +36,7 @@ class KeyScopesE2E {
         try (Server first = shard("first");
                 Server second = shard("second")) {
             Path config =
-                    Files.writeString(
-                            directory.resolve("cluster.json"),
-                            """
-                            {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []},
-                                              {"name": "sg1", "primary": "%2$s", "replicas": []}],
-                             "metadata_owners": ["%1$s"]}
-                            """
-                                    .formatted(first.api().base(), second.api().base()));
+                    ClusterJson.write(directory, List.of(first.api().base(), second.api().base()));
             List<Integer> ports = FreePorts.find(6);
             try (Server leader = coordinator(config, "leader", ports.subList(0, 3));
                     Server standby = coordinator(config, "standby", ports.subList(3, 6))) {
@@ -71,14 +66,14 @@ class KeyScopesE2E {
 
     @Test
     void equalNodes() throws Exception {
-        List<Integer> ports = FreePorts.find(8);
-        try (Server _ =
-                        equalNode(
-                                "seed", "meta, ingest, query", ports.get(3), ports.subList(0, 4));
-                Server joined =
-                        equalNode("joined", "ingest, query", ports.get(3), ports.subList(4, 8))) {
-            new ScopeChecks(joined).run();
-            QdrantScopeChecks.run(joined, ports.get(5), ports.get(6));
+        try (var seed = EqualNode.seed(directory, "seed", EqualNode.keys(NODE, keysFile("seed")))) {
+            serving(seed.server());
+            try (var joined =
+                    seed.join(directory, "joined", EqualNode.keys(NODE, keysFile("joined")))) {
+                new ScopeChecks(serving(joined.server())).run();
+                QdrantScopeChecks.run(
+                        joined.server(), joined.qdrantRestPort(), joined.qdrantGrpcPort());
+            }
         }
     }
 
@@ -120,40 +115,11 @@ class KeyScopesE2E {
                                 "lynse.http.api-key",
                                 NODE,
                                 "lynse.http.api-keys-file",
-                                keysFile(id))));
+                                keysFile(id).toString())));
     }
 
-    private Server equalNode(String id, String roles, int seedPort, List<Integer> ports)
-            throws IOException {
-        Path config =
-                Files.writeString(
-                        directory.resolve(id + ".yaml"),
-                        """
-                        api_key: %s
-                        api_keys_file: %s
-                        qdrant: {http_port: %d, grpc_port: %d}
-                        cluster:
-                          node_id: %s
-                          roles: [%s]
-                          seeds: ["127.0.0.1:%d"]
-                          grpc_port: %d
-                          groups: 2
-                          replication_factor: 1
-                        """
-                                .formatted(
-                                        NODE,
-                                        keysFile(id),
-                                        ports.get(1),
-                                        ports.get(2),
-                                        id,
-                                        roles,
-                                        seedPort,
-                                        ports.get(3)));
-        return serving(Server.equalNode(config, directory.resolve(id), LOOPBACK, ports.get(0)));
-    }
-
-    private String keysFile(String id) throws IOException {
-        return Files.writeString(directory.resolve(id + ".keys"), ScopeChecks.KEYS).toString();
+    private Path keysFile(String id) throws IOException {
+        return Files.writeString(directory.resolve(id + ".keys"), ScopeChecks.KEYS);
     }
 
     private static Server serving(Server server) {

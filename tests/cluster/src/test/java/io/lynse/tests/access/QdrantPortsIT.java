@@ -15,6 +15,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.Certificate;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.ClusterJson;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tls.Tls;
 import io.qdrant.client.grpc.Collections.CollectionOperationResponse;
@@ -28,7 +29,6 @@ import io.qdrant.client.grpc.Points.UpsertPoints;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -337,7 +337,6 @@ class QdrantPortsIT {
     }
 
     @Test
-    @Tag("long")
     void aPortInUseIsNamedWithItsFlag() throws IOException {
         List<Integer> ports = FreePorts.find(2);
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -360,14 +359,7 @@ class QdrantPortsIT {
         Path data = directory.resolve("member");
         Map<String, Object> ofMember = qdrant(ports.get(1), ports.get(2));
         try (Server member = Server.node(data, LOOPBACK, ports.get(0), ofMember)) {
-            Path file =
-                    Files.writeString(
-                            directory.resolve("cluster.json"),
-                            """
-                            {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []}],
-                             "metadata_owners": ["%1$s"]}
-                            """
-                                    .formatted(member.api().base()));
+            Path file = ClusterJson.write(directory, List.of(member.api().base()));
             ClusterConfig config = ClusterConfigFile.read(file);
             try (Server leader = coordinator(config, ports.get(3), keys())) {
                 leader.api()

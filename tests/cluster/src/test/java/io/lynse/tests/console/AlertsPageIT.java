@@ -2,21 +2,19 @@ package io.lynse.tests.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.util.Map;
 
-/** The alerts page. It is tagged because it waits for the page's periodic refresh. */
-@Tag("long")
+/** The alerts page. No other test may leave an alert rule on the shared node. */
 class AlertsPageIT {
     @RegisterExtension final Browser browser = new Browser();
 
     @Test
     void aRuleIsTestedSavedDisabledAndDeleted() throws IOException {
-        ConsoleServer.api()
+        browser.server()
                 .send(
                         "POST",
                         "/api/v1/ingest/raw",

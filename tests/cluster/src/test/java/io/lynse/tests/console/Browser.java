@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.SharedLayouts;
+import io.lynse.tests.processes.SharedServers;
 
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +51,12 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
 
     private final List<String> errors = new ArrayList<>();
     private @Nullable Chromium chromium;
+    private @Nullable SharedLayouts layouts;
 
     @Override
     public void beforeEach(ExtensionContext context) throws IOException {
         chromium = Chromium.shared();
+        layouts = SharedServers.layouts(context);
         errors.clear();
         useTimeZone("UTC");
         preferColorScheme("light");
@@ -74,9 +78,14 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
         }
     }
 
-    /** Loads a route, such as {@code #/logs}, from the {@linkplain ConsoleServer shared node}. */
+    /** Returns a client of the standalone node of {@link SharedLayouts}. */
+    Api server() {
+        return Objects.requireNonNull(layouts).standalone().api();
+    }
+
+    /** Loads a route, such as {@code #/logs}, from the {@linkplain #server shared node}. */
     Browser open(String route) {
-        return open(ConsoleServer.api(), route);
+        return open(server(), route);
     }
 
     /** Loads a route from the given server. */

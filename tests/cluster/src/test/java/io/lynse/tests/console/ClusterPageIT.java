@@ -21,7 +21,7 @@ class ClusterPageIT {
 
     @Test
     void showsTheNodeAndOffersNoOperationThatItLacks() throws IOException {
-        String version = ConsoleServer.api().get("/health").json().at("/data/version").asString();
+        String version = browser.server().get("/health").json().at("/data/version").asString();
 
         browser.open("#/cluster")
                 .waitForText("#health", "healthy")

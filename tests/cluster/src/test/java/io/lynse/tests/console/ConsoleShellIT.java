@@ -100,7 +100,7 @@ class ConsoleShellIT {
 
     @Test
     void theConsoleWorksUnderThePathPrefixOfAProxy() throws IOException {
-        Api server = ConsoleServer.api();
+        Api server = browser.server();
         server.callWithRetry("/create_database", Map.of("database_name", "shell"));
         server.callWithRetry(
                 "/required_collection",
@@ -152,7 +152,7 @@ class ConsoleShellIT {
                                 const urls = performance.getEntriesByType('resource').map(entry => entry.name);
                                 return [...new Set(urls.map(url => new URL(url).origin))].join();
                                 """))
-                .isEqualTo(ConsoleServer.api().base());
+                .isEqualTo(browser.server().base());
     }
 
     private static void forwardGet(HttpExchange exchange, Api server) throws IOException {

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.within;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.SharedLayouts;
+import io.lynse.tests.processes.SharedServers;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
@@ -26,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests the Logs page of the console in a browser. */
+@ExtendWith(SharedServers.class)
 class LogsPageIT {
 
     private static final String QUERY_SYNTAX = "a\" OR \"b\\ | head 1";
@@ -35,10 +39,13 @@ class LogsPageIT {
     /** The stream {@code page-web} has one event every 10 seconds for an hour from this time. */
     private static Instant start;
 
+    private static Api api;
+
     @RegisterExtension final Browser browser = new Browser();
 
     @BeforeAll
-    static void storeEvents() throws IOException {
+    static void storeEvents(SharedLayouts layouts) throws IOException {
+        api = layouts.standalone().api();
         start = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(2, ChronoUnit.HOURS);
         ingest(IntStream.range(0, 360).mapToObj(LogsPageIT::request).toList());
     }
@@ -305,8 +312,6 @@ class LogsPageIT {
     }
 
     private static void ingest(List<?> events) throws IOException {
-        ConsoleServer.api()
-                .postJson("/api/v1/ingest", Api.JSON.writeValueAsString(events))
-                .orFail("ingest");
+        api.postJson("/api/v1/ingest", Api.JSON.writeValueAsString(events)).orFail("ingest");
     }
 }

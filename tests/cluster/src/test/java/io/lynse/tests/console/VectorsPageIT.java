@@ -2,8 +2,13 @@ package io.lynse.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.SharedLayouts;
+import io.lynse.tests.processes.SharedServers;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
@@ -14,6 +19,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Tests the console's Vectors page against a standalone node. */
+@ExtendWith(SharedServers.class)
 class VectorsPageIT {
 
     private static final String DATABASE = "vectors-page";
@@ -24,11 +30,14 @@ class VectorsPageIT {
     /** A JavaScript number rounds this value, 2^53 + 1, to 2^53. */
     private static final long LARGE_ID = 9_007_199_254_740_993L;
 
+    private static Api api;
+
     @RegisterExtension final Browser browser = new Browser();
 
     @BeforeAll
-    static void createCollections() throws IOException {
-        ConsoleServer.api().call("/create_database", Map.of("database_name", DATABASE));
+    static void createCollections(SharedLayouts layouts) throws IOException {
+        api = layouts.standalone().api();
+        api.call("/create_database", Map.of("database_name", DATABASE));
 
         // Row n is the point (n, 0). Row 30 is deleted.
         List<Integer> ids = IntStream.rangeClosed(0, 30).boxed().toList();
@@ -119,31 +128,27 @@ class VectorsPageIT {
 
     @Test
     void searchesByMeaningInACollectionThatEmbeds() throws IOException {
-        ConsoleServer.api().call("/create_database", Map.of("database_name", "meaning"));
-        ConsoleServer.api()
-                .call(
-                        "/required_collection",
-                        Map.of(
-                                "database_name",
-                                "meaning",
-                                "collection_name",
-                                "notes",
-                                "embed_field",
-                                "text"));
-        ConsoleServer.api()
-                .call(
-                        "/add",
-                        Map.of(
-                                "database_name",
-                                "meaning",
-                                "collection_name",
-                                "notes",
-                                "ids",
-                                List.of(1, 2),
-                                "fields",
-                                List.of(
-                                        Map.of("text", "green tea"),
-                                        Map.of("text", "black coffee"))));
+        api.call("/create_database", Map.of("database_name", "meaning"));
+        api.call(
+                "/required_collection",
+                Map.of(
+                        "database_name",
+                        "meaning",
+                        "collection_name",
+                        "notes",
+                        "embed_field",
+                        "text"));
+        api.call(
+                "/add",
+                Map.of(
+                        "database_name",
+                        "meaning",
+                        "collection_name",
+                        "notes",
+                        "ids",
+                        List.of(1, 2),
+                        "fields",
+                        List.of(Map.of("text", "green tea"), Map.of("text", "black coffee"))));
 
         browser.open("#/vectors?collection=meaning/notes").click("form button", "By meaning");
         browser.type("#input", "coffee", Keys.ENTER);
@@ -235,6 +240,6 @@ class VectorsPageIT {
         var body = new HashMap<String, Object>(parameters);
         body.put("database_name", DATABASE);
         body.put("collection_name", collection);
-        ConsoleServer.api().call(path, body);
+        api.call(path, body);
     }
 }

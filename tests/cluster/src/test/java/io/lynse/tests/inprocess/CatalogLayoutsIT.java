@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.processes.SharedServers;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,10 +20,10 @@ import java.util.List;
 import java.util.Map;
 
 /** Aliases, collection properties and the option {@code shards}, on each kind of service. */
-@Tag("long")
+@ExtendWith(SharedServers.class)
 class CatalogLayoutsIT {
 
-    private static final Map<String, Object> DATABASE = Map.of("database_name", "db");
+    private static final Map<String, Object> DATABASE = Map.of("database_name", "catalog");
 
     @TempDir Path tempDir;
 
@@ -39,43 +38,13 @@ class CatalogLayoutsIT {
     }
 
     @Test
-    @Tag("long")
-    void aCoordinator() throws IOException {
-        try (Server node = Server.node(tempDir.resolve("node"))) {
-            Path config =
-                    Files.writeString(
-                            tempDir.resolve("cluster.json"),
-"""
-{"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []}],
- "metadata_owners": ["%1$s"]}
-"""
-                                    .formatted(node.api().base()));
-            try (Server coordinator = Server.coordinator(config, tempDir.resolve("cache.json"))) {
-                check(coordinator, 1);
-            }
-        }
+    void aCoordinator(SharedLayouts layouts) throws IOException {
+        check(layouts.server(Layout.COORDINATOR), EqualNode.GROUPS);
     }
 
     @Test
-    void anEqualNode() throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        Path config =
-                Files.writeString(
-                        tempDir.resolve("node.yaml"),
-"""
-cluster:
-  node_id: only
-  roles: [meta, ingest, query]
-  seeds: ["127.0.0.1:%1$d"]
-  grpc_port: %1$d
-  groups: 2
-  replication_factor: 1
-"""
-                                .formatted(ports.get(1)));
-        try (Server node =
-                Server.equalNode(config, tempDir.resolve("data"), "127.0.0.1", ports.get(0))) {
-            check(node, 2);
-        }
+    void anEqualNode(SharedLayouts layouts) throws IOException {
+        check(layouts.server(Layout.EQUAL_NODE), EqualNode.GROUPS);
     }
 
     private static void check(Server server, int groups) throws IOException {
@@ -114,7 +83,7 @@ cluster:
 
         api.call("/drop_collection", on("v1"));
         assertThat(aliases(api)).isEqualTo("{\"live\":\"v2\"}");
-        api.call("/create_database", Map.of("database_name", "db", "drop_if_exists", true));
+        api.call("/create_database", Map.of("database_name", "catalog", "drop_if_exists", true));
         assertThat(aliases(api)).isEqualTo("{}");
         assertStatus(404, api.post("/list_aliases", Map.of("database_name", "missing")));
         new PropertyChecks(server).run();
@@ -151,7 +120,8 @@ cluster:
         api.call("/replace", rows("live", 2));
         api.call("/update", rows("live", 2));
         api.call("/batch_search", on("live", "vectors", List.of(List.of(1f))));
-        String query = "?database_name=db&collection_name=live&dim=1&n=1&n_queries=1&n_vectors=1";
+        String query =
+                "?database_name=catalog&collection_name=live&dim=1&n=1&n_queries=1&n_vectors=1";
         assertStatus(200, api.get("/head_binary" + query));
         for (String route : List.of("/search_binary", "/batch_search_binary", "/bulk_add_binary")) {
             assertStatus(200, api.postBinary(route + query, new byte[Float.BYTES]));
@@ -168,7 +138,7 @@ cluster:
 
     private static ApiResponse change(Api api, Object... actions) {
         return api.postWithRetry(
-                "/change_aliases", Map.of("database_name", "db", "actions", List.of(actions)));
+                "/change_aliases", Map.of("database_name", "catalog", "actions", List.of(actions)));
     }
 
     private static String aliases(Api api) throws IOException {
@@ -190,7 +160,7 @@ cluster:
     }
 
     private static Map<String, Object> on(String name) {
-        return new HashMap<>(Map.of("database_name", "db", "collection_name", name));
+        return new HashMap<>(Map.of("database_name", "catalog", "collection_name", name));
     }
 
     private static Map<String, Object> on(String name, String key, Object value) {

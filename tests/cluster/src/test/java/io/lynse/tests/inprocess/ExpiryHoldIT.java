@@ -30,14 +30,17 @@ class ExpiryHoldIT {
      */
     private static final String MARKER = "marker";
 
+    private static final Map<String, ?> FREQUENT_ROUNDS =
+            Map.of("lynse.compaction-interval", "500ms");
+
     @TempDir Path directory;
 
     @Test
     void afterARestart() throws IOException {
-        try (Server node = Server.node(directory)) {
+        try (Server node = Server.node(directory, FREQUENT_ROUNDS)) {
             expireAndRemoveTheRule(node.api());
         }
-        try (Server restarted = Server.node(directory)) {
+        try (Server restarted = Server.node(directory, FREQUENT_ROUNDS)) {
             restore(restarted.api());
         }
     }
@@ -45,18 +48,11 @@ class ExpiryHoldIT {
     @Test
     void underTheNextLeader() throws IOException {
         try (Server node = Server.node(directory.resolve("node"))) {
-            Path config =
-                    Files.writeString(
-                            directory.resolve("cluster.json"),
-                            """
-                            {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []}],
-                             "metadata_owners": ["%1$s"]}
-                            """
-                                    .formatted(node.api().base()));
-            try (Server first = Server.coordinator(config, cacheOf("first"))) {
+            Path config = ClusterJson.write(directory, List.of(node.api().base()));
+            try (Server first = Server.coordinator(config, cacheOf("first"), FREQUENT_ROUNDS)) {
                 expireAndRemoveTheRule(first.api());
             }
-            try (Server second = Server.coordinator(config, cacheOf("second"))) {
+            try (Server second = Server.coordinator(config, cacheOf("second"), FREQUENT_ROUNDS)) {
                 restore(second.api());
             }
         }

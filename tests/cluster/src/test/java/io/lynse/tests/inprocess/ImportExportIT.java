@@ -8,12 +8,11 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.lynse.cli.transfer.ExportCommand;
 import io.lynse.cli.transfer.ImportCommand;
-import io.lynse.testkit.http.MockEmbeddings;
-import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.processes.SharedServers;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +42,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Runs the import and export commands against a standalone node. */
+@ExtendWith(SharedServers.class)
 class ImportExportIT {
 
     /** The lines are in the exported spelling, so that an export must reproduce the text. */
@@ -55,31 +55,13 @@ class ImportExportIT {
             {"id":1,"vector":[1.0,2.0],"fields":{"x":""}}
             """;
 
-    @TempDir static Path data;
     private static Server node;
-    private static MockEmbeddings embeddings;
 
     @TempDir Path directory;
 
     @BeforeAll
-    static void start() throws IOException {
-        embeddings = new MockEmbeddings();
-        node =
-                Server.node(
-                        data,
-                        "127.0.0.1",
-                        FreePorts.find(1).getFirst(),
-                        Map.of(
-                                "lynse.embeddings.url",
-                                embeddings.url(),
-                                "lynse.embeddings.model",
-                                MockEmbeddings.MODEL));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-        embeddings.close();
+    static void useSharedNode(SharedLayouts layouts) {
+        node = layouts.standalone();
     }
 
     @ParameterizedTest
@@ -89,45 +71,45 @@ class ImportExportIT {
                 companion.isEmpty()
                         ? "--retry-secs=60"
                         : "--companion=" + directory.resolve(companion);
-        importText("source/" + name, ROWS, "--batch-rows=2");
+        importText("imports-source/" + name, ROWS, "--batch-rows=2");
         run(
                 new ExportCommand(),
-                "source/" + name,
+                "imports-source/" + name,
                 directory.resolve(name),
                 option,
                 "--batch-rows=2");
-        run(new ImportCommand(), "copy/" + name, directory.resolve(name), option);
+        run(new ImportCommand(), "imports-copy/" + name, directory.resolve(name), option);
 
-        assertThat(exported("copy/" + name)).isEqualTo(ROWS);
+        assertThat(exported("imports-copy/" + name)).isEqualTo(ROWS);
     }
 
     @Test
     void exportsOnlyLiveRowsThatMatchTheFilter() throws IOException {
-        importText("d/filter", "id,vector,n\n1,[1],1\n2,[2],2\n3,[3],3\n");
+        importText("imports/filter", "id,vector,n\n1,[1],1\n2,[2],2\n3,[3],3\n");
         node.api()
                 .call(
                         "/delete",
                         Map.of(
                                 "database_name",
-                                "d",
+                                "imports",
                                 "collection_name",
                                 "filter",
                                 "ids",
                                 List.of(3)));
 
-        assertThat(exported("d/filter", "--where=n > 1"))
+        assertThat(exported("imports/filter", "--where=n > 1"))
                 .isEqualTo("{\"id\":2,\"vector\":[2.0],\"fields\":{\"n\":2}}\n");
     }
 
     @Test
     void warnsOfRowsWithoutAMainVector() throws IOException {
-        importText("d/lacking", "id,vector\n1,[0]\n2,[2]\n");
+        importText("imports/lacking", "id,vector\n1,[0]\n2,[2]\n");
         node.api()
                 .call(
                         "/update",
                         Map.of(
                                 "database_name",
-                                "d",
+                                "imports",
                                 "collection_name",
                                 "lacking",
                                 "ids",
@@ -135,9 +117,10 @@ class ImportExportIT {
                                 "attachments",
                                 List.of(Map.of("no_vector", true))));
 
-        assertThat(exportMessages("d/lacking", "id IS NULL"))
+        assertThat(exportMessages("imports/lacking", "id IS NULL"))
                 .contains("1 rows have no main vector");
-        assertThat(exportMessages("d/lacking", "has_vector()")).doesNotContain("no main vector");
+        assertThat(exportMessages("imports/lacking", "has_vector()"))
+                .doesNotContain("no main vector");
     }
 
     private String exportMessages(String target, String where) {
@@ -159,78 +142,83 @@ class ImportExportIT {
         assertThatThrownBy(
                         () ->
                                 importText(
-                                        "d/invalid",
+                                        "imports/invalid",
                                         "id,vector\n1,[1]\n2,[2]\n3,[x]\n",
                                         "--batch-rows=1"))
                 .hasMessageContaining("line 4");
-        assertThatThrownBy(() -> exported("d/invalid")).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> exported("imports/invalid"))
+                .hasMessageContaining("does not exist");
     }
 
     @Test
     void checksRowsAgainstTheCollection() throws IOException {
-        importText("d/half", "id,vector\n1,[1]\n", "--dtype=float16");
+        importText("imports/half", "id,vector\n1,[1]\n", "--dtype=float16");
 
-        assertThatThrownBy(() -> importText("d/half", "id,vector\n2,[1 2]\n"))
+        assertThatThrownBy(() -> importText("imports/half", "id,vector\n2,[1 2]\n"))
                 .hasMessageContaining("dimension 1");
-        assertThatThrownBy(() -> importText("d/half", "id,vector\n2,[70000]\n"))
+        assertThatThrownBy(() -> importText("imports/half", "id,vector\n2,[70000]\n"))
                 .hasMessageContainingAll("line 2", "float16");
     }
 
     @Test
     void csvCellsTakeTheTypesOfTheCollection() throws IOException {
-        importText("d/types", "id,vector,zip,n\n007,[1],01067,1\n9,[1],04109,2\n");
-        importText("d/types", "id,vector,zip,n\n9,[2],80331,3.0\n");
-        assertThat(exported("d/types").lines())
+        importText("imports/types", "id,vector,zip,n\n007,[1],01067,1\n9,[1],04109,2\n");
+        importText("imports/types", "id,vector,zip,n\n9,[2],80331,3.0\n");
+        assertThat(exported("imports/types").lines())
                 .hasSize(2)
                 .contains("{\"id\":\"9\",\"vector\":[2.0],\"fields\":{\"zip\":\"80331\",\"n\":3}}");
         for (String cell : List.of("many", "\"3.10\"")) {
-            assertThatThrownBy(() -> importText("d/types", "id,vector,n\n9,[2]," + cell))
+            assertThatThrownBy(() -> importText("imports/types", "id,vector,n\n9,[2]," + cell))
                     .hasMessageContainingAll("line 2", cell);
         }
     }
 
     @Test
     void aFileImportNeedsNoPermissionToRead() throws IOException {
-        importText("d/blind", "id,vector,n\n1,[1],1\n");
+        importText("imports/blind", "id,vector,n\n1,[1],1\n");
         try (var proxy =
                 new FailingProxy(
                         403, exchange -> exchange.getRequestURI().getPath().startsWith("/query"))) {
-            importText("d/blind", "id,vector,n\n2,[2],2\n", proxy.option());
+            importText("imports/blind", "id,vector,n\n2,[2],2\n", proxy.option());
         }
         assertThat(values("blind", "n")).containsExactly("1", "2");
     }
 
     @Test
     void chunksThatAreNotEmbeddedHaveNoVector() throws IOException {
-        node.api().call("/create_database", Map.of("database_name", "d"));
+        node.api().call("/create_database", Map.of("database_name", "imports"));
         node.api()
                 .call(
                         "/required_collection",
-                        Map.of("database_name", "d", "collection_name", "words"));
+                        Map.of("database_name", "imports", "collection_name", "words"));
         Path folder = Files.createDirectory(directory.resolve("notes"));
         // The last version writes a deleted chunk again.
         for (String text : List.of("# A\n# B", "# A", "# A\n# C")) {
             Files.writeString(folder.resolve("a.md"), text);
-            run(new ImportCommand(), "d/words", folder);
+            run(new ImportCommand(), "imports/words", folder);
         }
         assertThat(values("words", "text")).containsExactly("A", "C");
-        assertThat(exported("d/words", "--where=has_vector()")).isEmpty();
+        assertThat(exported("imports/words", "--where=has_vector()")).isEmpty();
     }
 
     @Test
     void aTextIdDoesNotChangeTheTypeOfIntegerIds() throws IOException {
-        importText("d/integers", "id,vector\n9,[1]\n");
-        importText("d/integers", "id,vector\n9,[2]\nx,[3]\n");
-        assertThat(exported("d/integers")).hasLineCount(2).startsWith("{\"id\":9,\"vector\":[2.0]");
+        importText("imports/integers", "id,vector\n9,[1]\n");
+        importText("imports/integers", "id,vector\n9,[2]\nx,[3]\n");
+        assertThat(exported("imports/integers"))
+                .hasLineCount(2)
+                .startsWith("{\"id\":9,\"vector\":[2.0]");
     }
 
     @Test
     void theServerEmbedsRowsWithoutVectors() throws IOException {
         importText(
-                "d/embedded", "body,line1,line2\nred apple,1,2\n1984,3,4\n", "--embed-field=body");
-        importText("d/embedded", "{\"id\": 1, \"body\": \"plum\"}");
+                "imports/embedded",
+                "body,line1,line2\nred apple,1,2\n1984,3,4\n",
+                "--embed-field=body");
+        importText("imports/embedded", "{\"id\": 1, \"body\": \"plum\"}");
         assertThat(values("embedded", "body")).containsExactly("red apple", "plum");
-        assertThatThrownBy(() -> importText("d/embedded", "id,body\n5,pear\n6,\n"))
+        assertThatThrownBy(() -> importText("imports/embedded", "id,body\n5,pear\n6,\n"))
                 .hasMessageContaining("line 3");
     }
 
@@ -242,15 +230,15 @@ class ImportExportIT {
         Files.writeString(first.resolve("it's.md"), "# Removed");
         Files.writeString(first.resolve("z.md"), "# Unreadable");
         Files.writeString(second.resolve("it's.md"), "# Other");
-        run(new ImportCommand(), "d/folder", first);
-        run(new ImportCommand(), "d/folder", second);
+        run(new ImportCommand(), "imports/folder", first);
+        run(new ImportCommand(), "imports/folder", second);
         Files.writeString(first.resolve("a.md"), "# D");
         Files.writeString(first.resolve("z.md"), "binary\0data");
         Files.delete(first.resolve("it's.md"));
 
-        run(new ImportCommand(), "d/folder", first);
+        run(new ImportCommand(), "imports/folder", first);
         assertThat(values("folder", "text")).containsExactly("D", "Removed", "Unreadable", "Other");
-        run(new ImportCommand(), "d/folder", first, "--prune");
+        run(new ImportCommand(), "imports/folder", first, "--prune");
         assertThat(values("folder", "text")).containsExactly("D", "Unreadable", "Other");
     }
 
@@ -262,18 +250,19 @@ class ImportExportIT {
                 new FailingProxy(
                         exchange -> exchange.getRequestURI().getPath().equals("/upsert"))) {
             String[] failing = {"--batch-rows=1", "--retry-secs=0", proxy.option()};
-            assertThatThrownBy(() -> run(new ImportCommand(), "d/resumed", directory, failing))
+            assertThatThrownBy(
+                            () -> run(new ImportCommand(), "imports/resumed", directory, failing))
                     .hasMessageContaining("504");
-            run(new ImportCommand(), "d/resumed", directory);
+            run(new ImportCommand(), "imports/resumed", directory);
             Files.writeString(
                     directory.resolve("a.md"), text.replace("\n", "\r\n"), StandardCharsets.UTF_16);
-            run(new ImportCommand(), "d/resumed", directory, failing);
+            run(new ImportCommand(), "imports/resumed", directory, failing);
         }
         assertThat(values("resumed", "text")).containsExactly("Café", "B", "C");
     }
 
     private List<String> values(String collection, String field) throws IOException {
-        return exported("d/" + collection)
+        return exported("imports/" + collection)
                 .lines()
                 .map(
                         line ->
@@ -287,11 +276,11 @@ class ImportExportIT {
 
     @Test
     void rowsWithoutIdsReplaceNoRow() throws IOException {
-        importText("d/generated", "id,vector\n5,[1]\n");
-        importText("d/generated", "vector\n[2]\n[3]\n", "--batch-rows=1");
+        importText("imports/generated", "id,vector\n5,[1]\n");
+        importText("imports/generated", "vector\n[2]\n[3]\n", "--batch-rows=1");
 
         assertThat(
-                        exported("d/generated")
+                        exported("imports/generated")
                                 .lines()
                                 .map(line -> line.substring(0, line.indexOf(','))))
                 .containsExactly("{\"id\":5", "{\"id\":6", "{\"id\":7");
@@ -306,15 +295,15 @@ class ImportExportIT {
                             String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
                             return key != null && keys.add(key);
                         })) {
-            importText("d/retry", "vector\n[1]\n[2]\n", "--batch-rows=1", proxy.option());
+            importText("imports/retry", "vector\n[1]\n[2]\n", "--batch-rows=1", proxy.option());
         }
         assertThat(keys).hasSize(2);
-        assertThat(exported("d/retry").lines()).hasSize(2);
+        assertThat(exported("imports/retry").lines()).hasSize(2);
     }
 
     @Test
     void aFailedExportKeepsTheExistingFile() throws IOException {
-        importText("d/failed", "id,vector\n1,[1]\n");
+        importText("imports/failed", "id,vector\n1,[1]\n");
         Path file =
                 Files.writeString(
                         Files.createDirectory(directory.resolve("out")).resolve("rows.csv"), "old");
@@ -325,7 +314,7 @@ class ImportExportIT {
                             () ->
                                     run(
                                             new ExportCommand(),
-                                            "d/failed",
+                                            "imports/failed",
                                             file,
                                             "--retry-secs=0",
                                             proxy.option()))

@@ -5,15 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.processes.SharedServers;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Reads the routes that describe a deployment to operators, on real nodes. */
+@ExtendWith(SharedServers.class)
 class OverviewRoutesIT {
     private static final int ROWS = 64;
 
@@ -81,45 +82,17 @@ class OverviewRoutesIT {
     }
 
     @Test
-    void anEqualNodeReportsItsMemoryPlan() throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        Path config =
-                Files.writeString(
-                        directory.resolve("node.yaml"),
-                        """
-                        cluster:
-                          node_id: only
-                          seeds: ["127.0.0.1:%1$d"]
-                          grpc_port: %1$d
-                          roles: [meta, ingest, query]
-                          groups: 1
-                          replication_factor: 1
-                        """
-                                .formatted(ports.get(1)));
-        try (Server node =
-                Server.equalNode(config, directory.resolve("data"), "127.0.0.1", ports.get(0))) {
-            Api api = node.api();
-            api.callWithRetry("/create_database", Map.of("database_name", "shop"));
-            await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertHasMemoryPlan(
-                                            data(api, "/api/v1/cluster/status").at("/nodes/0")));
-        }
+    void anEqualNodeReportsItsMemoryPlan(SharedLayouts layouts) throws IOException {
+        Api api = layouts.equalNode().api();
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertHasMemoryPlan(
+                                        data(api, "/api/v1/cluster/status").at("/nodes/0")));
     }
 
     private Server coordinator(ShardNodes nodes) throws IOException {
-        Path config =
-                Files.writeString(
-                        directory.resolve("cluster.json"),
-                        """
-                        {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []},
-                                          {"name": "sg1", "primary": "%2$s", "replicas": []}],
-                         "metadata_owners": ["%1$s"]}
-                        """
-                                .formatted(
-                                        nodes.addresses().get(0).uri(),
-                                        nodes.addresses().get(1).uri()));
+        Path config = ClusterJson.write(directory, nodes.uris());
         return Server.coordinator(config, directory.resolve("cache.json"));
     }
 

@@ -58,12 +58,12 @@ final class PropertyChecks {
         catalog = backend.catalog();
     }
 
-    /** Needs the empty database {@code db}. */
+    /** Needs the empty database {@code catalog}. */
     void run() throws IOException {
         create("whole");
         assertDefined("whole", DEFINITION.properties());
         catalog.changeAliases(
-                new AliasChange("db", List.of(new AliasAction.Create("alias", "whole"))),
+                new AliasChange("catalog", List.of(new AliasAction.Create("alias", "whole"))),
                 deadline());
         assertFails(LynseError.AlreadyExists.class, () -> create("whole"));
         assertFails(LynseError.AlreadyExists.class, () -> create("alias"));
@@ -161,12 +161,12 @@ final class PropertyChecks {
 
     private static Map<String, Object> on(String collection, Map<String, ?> options) {
         var body = new HashMap<String, Object>(options);
-        body.putAll(Map.of("database_name", "db", "collection_name", collection));
+        body.putAll(Map.of("database_name", "catalog", "collection_name", collection));
         return body;
     }
 
     private static CollectionName name(String collection) {
-        return new CollectionName("db", collection);
+        return new CollectionName("catalog", collection);
     }
 
     private static Deadline deadline() {

@@ -12,7 +12,6 @@ import io.lynse.qdrant.rest.RestRoute;
 import io.lynse.qdrant.rest.RestRoutes;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.access.QdrantChannel;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -88,14 +87,18 @@ class QueryCancellationIT {
         }
     }
 
-    private record Node(Server server, int restPort, int grpcPort) {
+    private record Node(EqualNode node) {
+        Server server() {
+            return node.server();
+        }
+
         Api admin() {
-            return server.api().withKey(ADMIN);
+            return node.api().withKey(ADMIN);
         }
 
         /** Returns the memory that queries hold. The nodes of one JVM share their plan. */
         double queryBytes() {
-            MeterRegistry meters = server.context().getBean(MeterRegistry.class);
+            MeterRegistry meters = server().context().getBean(MeterRegistry.class);
             return Stream.of("read_requests", "coordinator_queries", "shard_queries")
                     .flatMap(
                             share ->
@@ -115,10 +118,12 @@ class QueryCancellationIT {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        List<Integer> ports = FreePorts.find(8);
-        Files.writeString(directory.resolve("keys"), "analyst read " + READER);
-        b = node(directory, "b", "meta, ingest, query", ports.get(3), ports.subList(0, 4));
-        a = node(directory, "a", "ingest, query", ports.get(3), ports.subList(4, 8));
+        String keys =
+                EqualNode.keys(
+                        ADMIN,
+                        Files.writeString(directory.resolve("keys"), "analyst read " + READER));
+        b = new Node(EqualNode.seed(directory, "b", keys));
+        a = new Node(b.node().join(directory, "a", keys));
         eventually()
                 .ignoreExceptions()
                 .untilAsserted(
@@ -279,7 +284,8 @@ class QueryCancellationIT {
         disconnects.add(client::shutdownNow);
         // A client that timed out would also cancel the query.
         var api = new Api(a.admin().base(), READER, Duration.ofHours(1), client);
-        var qdrant = new Api(Api.at(a.restPort()).base(), READER, api.timeout(), client);
+        var qdrant =
+                new Api(Api.at(a.node().qdrantRestPort()).base(), READER, api.timeout(), client);
         return switch (kind) {
             case PIPE -> {
                 String query = "from app | regex _raw=\"" + REGEX + "\" | stats count";
@@ -305,7 +311,7 @@ class QueryCancellationIT {
                             qdrant.postJson("/collections/points/points/query", qdrantQuery())
                                     .toString();
             case QDRANT_GRPC -> {
-                QdrantChannel channel = QdrantChannel.at(a.grpcPort());
+                QdrantChannel channel = QdrantChannel.at(a.node().qdrantGrpcPort());
                 disconnects.add(channel::close);
                 yield () -> channel.status("qdrant.Points/Query", READER, qdrantMessage()).name();
             }
@@ -385,7 +391,7 @@ class QueryCancellationIT {
     }
 
     private void storePoints() {
-        Api qdrant = Api.at(a.restPort()).withKey(ADMIN).withTimeout(Server.TIMEOUT);
+        Api qdrant = Api.at(a.node().qdrantRestPort()).withKey(ADMIN).withTimeout(Server.TIMEOUT);
         write(
                 qdrant,
                 "PUT",
@@ -428,36 +434,5 @@ class QueryCancellationIT {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(50));
-    }
-
-    private static Node node(
-            Path directory, String id, String roles, int seedPort, List<Integer> ports)
-            throws IOException {
-        Path config =
-                Files.writeString(
-                        directory.resolve(id + ".yaml"),
-                        """
-                        api_key: %s
-                        api_keys_file: %s
-                        qdrant: {http_port: %d, grpc_port: %d}
-                        cluster:
-                          node_id: %s
-                          roles: [%s]
-                          seeds: ["127.0.0.1:%d"]
-                          grpc_port: %d
-                          groups: 2
-                          replication_factor: 1
-                        """
-                                .formatted(
-                                        ADMIN,
-                                        directory.resolve("keys"),
-                                        ports.get(1),
-                                        ports.get(2),
-                                        id,
-                                        roles,
-                                        seedPort,
-                                        ports.get(3)));
-        Server server = Server.equalNode(config, directory.resolve(id), "127.0.0.1", ports.get(0));
-        return new Node(server, ports.get(1), ports.get(2));
     }
 }

@@ -8,13 +8,11 @@ import io.lynse.cli.adopt.AdoptionPrinter;
 import io.lynse.cli.adopt.Endpoint;
 import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LynseClient;
-import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.model.CollectionName;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +34,6 @@ import java.util.stream.IntStream;
  * Uses {@code /replace} and {@code /update} on real engines, and compares the backend with a {@link
  * RowModel}. The JSON in this class has single quotes.
  */
-@Tag("long")
 class RowChangeRoutesIT {
     /** These ids are in both shard groups. Their order is not ascending. */
     private static final List<Integer> IDS =
@@ -69,7 +66,7 @@ class RowChangeRoutesIT {
     @Test
     void aClusterDoesTheSameAndAppliesARetryAfterAFailoverOnce() throws IOException {
         try (var nodes = new ShardNodes(directory.resolve("nodes"), 3)) {
-            List<String> uris = nodes.addresses().stream().map(NodeAddress::uri).toList();
+            List<String> uris = nodes.uris();
             Path config =
                     Files.writeString(
                             directory.resolve("cluster.json"),

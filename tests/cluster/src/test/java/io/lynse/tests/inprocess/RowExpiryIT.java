@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
-import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.processes.SharedServers;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,8 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Row expiry in each layout. Each test waits for the check that runs every 15 seconds. */
-@Tag("long")
+/** Row expiry in each layout. */
+@ExtendWith(SharedServers.class)
 class RowExpiryIT {
     @TempDir Path directory;
 
@@ -54,59 +53,37 @@ class RowExpiryIT {
 
     @Test
     void aRestartedStandaloneNode() throws IOException {
-        try (Server node = Server.node(directory)) {
+        try (Server node = node("1h")) {
             load(node.api());
         }
-        try (Server restarted = Server.node(directory)) {
+        try (Server restarted = node("200ms")) {
             awaitExpiry(restarted.api());
         }
     }
 
-    @Test
-    void aCoordinator() throws IOException {
-        try (Server node = Server.node(directory.resolve("node"))) {
-            Path config =
-                    Files.writeString(
-                            directory.resolve("cluster.json"),
-                            """
-                            {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []}],
-                             "metadata_owners": ["%1$s"]}
-                            """
-                                    .formatted(node.api().base()));
-            try (Server coordinator = Server.coordinator(config, directory.resolve("cache.json"))) {
-                load(coordinator.api());
-                awaitExpiry(coordinator.api());
-            }
-        }
+    private Server node(String compactionInterval) {
+        return Server.node(directory, Map.of("lynse.compaction-interval", compactionInterval));
     }
 
     @Test
-    void anEqualNodeWithTwoGroups() throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        Path config =
-                Files.writeString(
-                        directory.resolve("node.yaml"),
-                        """
-                        cluster:
-                          node_id: only
-                          roles: [meta, ingest, query]
-                          seeds: ["127.0.0.1:%1$d"]
-                          grpc_port: %1$d
-                          groups: 2
-                          replication_factor: 1
-                        """
-                                .formatted(ports.get(1)));
-        try (Server node =
-                Server.equalNode(config, directory.resolve("data"), "127.0.0.1", ports.get(0))) {
-            node.api().callWithRetry("/create_database", Map.of("database_name", "db"));
-            node.api().callWithRetry("/required_collection", on("expiring", Map.of("shards", 2)));
-            load(node.api());
-            awaitExpiry(node.api());
-        }
+    void aCoordinator(SharedLayouts layouts) throws IOException {
+        checkTwoGroups(layouts.server(Layout.COORDINATOR).api());
+    }
+
+    @Test
+    void anEqualNodeWithTwoGroups(SharedLayouts layouts) throws IOException {
+        checkTwoGroups(layouts.server(Layout.EQUAL_NODE).api());
+    }
+
+    private void checkTwoGroups(Api api) {
+        api.callWithRetry("/create_database", Map.of("database_name", "expiry"));
+        api.callWithRetry("/required_collection", on("expiring", Map.of("shards", 2)));
+        load(api);
+        awaitExpiry(api);
     }
 
     private void load(Api api) {
-        api.callWithRetry("/create_database", Map.of("database_name", "db"));
+        api.callWithRetry("/create_database", Map.of("database_name", "expiry"));
         for (String collection : List.of("control", "expiring")) {
             api.callWithRetry("/required_collection", on(collection, Map.of()));
             upsert(api, collection, expired);
@@ -120,7 +97,6 @@ class RowExpiryIT {
 
     private void awaitExpiry(Api api) {
         await().atMost(Server.TIMEOUT)
-                .pollInterval(Duration.ofSeconds(1))
                 .until(() -> Collections.disjoint(liveIds(api, "expiring"), expired.keySet()));
         assertThat(liveIds(api, "expiring")).hasSameElementsAs(kept.keySet());
         assertThat(liveIds(api, "control")).hasSameElementsAs(expired.keySet());
@@ -161,7 +137,7 @@ class RowExpiryIT {
 
     private static Map<String, Object> on(String collection, Map<String, Object> keys) {
         var body = new HashMap<>(keys);
-        body.putAll(Map.of("database_name", "db", "collection_name", collection));
+        body.putAll(Map.of("database_name", "expiry", "collection_name", collection));
         return body;
     }
 }

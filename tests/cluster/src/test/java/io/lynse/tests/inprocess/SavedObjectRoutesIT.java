@@ -8,7 +8,6 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,17 +58,9 @@ class SavedObjectRoutesIT {
     }
 
     @Test
-    @Tag("long")
     void twoCoordinatorsOfOneCluster() throws Exception {
         try (Server node = Server.node(directory.resolve("node"))) {
-            Path config =
-                    Files.writeString(
-                            directory.resolve("cluster.json"),
-                            """
-                            {"shard_groups": [{"name": "sg0", "primary": "%1$s", "replicas": []}],
-                             "metadata_owners": ["%1$s"]}
-                            """
-                                    .formatted(node.api().base()));
+            Path config = ClusterJson.write(directory, List.of(node.api().base()));
             try (Server first =
                             serving(Server.coordinator(config, directory.resolve("first.json")));
                     Server second =

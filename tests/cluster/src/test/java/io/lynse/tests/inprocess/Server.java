@@ -11,12 +11,14 @@ import io.lynse.http.app.ServiceApplication;
 import io.lynse.node.app.ServerMain;
 import io.lynse.shard.app.ShardNode;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringApplicationRunListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.function.ThrowingSupplier;
 
 import java.io.IOException;
@@ -37,11 +39,19 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
 
     private static final String LOOPBACK = "127.0.0.1";
 
+    /** A coordinator keeps its lease although a busy machine delays a renewal. */
+    private static final Duration LEASE = Duration.ofSeconds(30);
+
     /** Equal nodes start concurrently, but Spring's setup of the logging is not thread-safe. */
     private static final ReentrantLock LOGGING_SETUP = new ReentrantLock();
 
     public static Server node(Path directory) {
-        return node(directory, LOOPBACK, FreePorts.find(1).getFirst());
+        return node(directory, Map.of());
+    }
+
+    /** Starts a shard node on a free port, with additional Spring properties. */
+    public static Server node(Path directory, Map<String, ?> properties) {
+        return node(directory, LOOPBACK, FreePorts.find(1).getFirst(), properties);
     }
 
     public static Server node(Path directory, String host, int port) {
@@ -68,6 +78,11 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
 
     /** Starts a coordinator that writes its snapshots beside its cache. */
     public static Server coordinator(Path clusterJson, Path cache) {
+        return coordinator(clusterJson, cache, Map.of());
+    }
+
+    /** Like {@link #coordinator(Path, Path)}, with additional Spring properties. */
+    public static Server coordinator(Path clusterJson, Path cache, Map<String, ?> properties) {
         int port = FreePorts.find(1).getFirst();
         Api api = api(LOOPBACK, port);
         ClusterConfig config = ClusterConfigFile.read(clusterJson);
@@ -78,18 +93,20 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
                         ApiKeys.NONE,
                         api.base(),
                         api.base(),
-                        Duration.ofSeconds(5),
+                        LEASE,
                         config.owners(),
                         TIMEOUT);
         var application =
                 ServiceApplication.of(
                         new ServeOptions(),
                         CoordinatorNode.class,
-                        Map.of(
-                                "server.port",
-                                port,
-                                "lynse.snapshot-root",
-                                cache.resolveSibling("snapshots").toString()));
+                        RequestBodies.merge(
+                                properties,
+                                Map.of(
+                                        "server.port",
+                                        port,
+                                        "lynse.snapshot-root",
+                                        cache.resolveSibling("snapshots").toString())));
         return new Server(CoordinatorNode.start(application, settings), api);
     }
 
@@ -124,11 +141,19 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
      * has joined its cluster. The data directory and the HTTP address override the file.
      */
     public static Server equalNode(Path config, Path directory, String host, int port) {
+        return equalNode(config, directory, host, port, Map.of());
+    }
+
+    static Server equalNode(
+            Path config, Path directory, String host, int port, Map<String, ?> properties) {
         var started = new AtomicReference<ConfigurableApplicationContext>();
         var listener =
                 new SpringApplicationRunListener() {
                     @Override
                     public void contextPrepared(ConfigurableApplicationContext context) {
+                        context.getEnvironment()
+                                .getPropertySources()
+                                .addFirst(new MapPropertySource("test", Map.copyOf(properties)));
                         started.set(context);
                         LOGGING_SETUP.unlock();
                     }

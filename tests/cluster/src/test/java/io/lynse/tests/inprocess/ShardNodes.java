@@ -65,6 +65,10 @@ public final class ShardNodes implements AutoCloseable {
         return addresses;
     }
 
+    public List<String> uris() {
+        return addresses.stream().map(NodeAddress::uri).toList();
+    }
+
     public void start(int node) {
         running.put(node, http ? startWithHttp(node, Map.of()) : startWithoutHttp(node));
     }
@@ -130,8 +134,11 @@ public final class ShardNodes implements AutoCloseable {
         running.clear();
     }
 
-    /** Stops the nodes in parallel, because each Raft server takes up to a second to close. */
-    private static void inParallel(Collection<Runnable> stops) {
+    /**
+     * Stops nodes in parallel, because each waits for its Raft server, and a primary for a
+     * successor.
+     */
+    public static void inParallel(Collection<Runnable> stops) {
         CompletableFuture.allOf(
                         stops.stream()
                                 .map(

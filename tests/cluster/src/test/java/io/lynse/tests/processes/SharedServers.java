@@ -4,6 +4,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.inprocess.SharedLayouts;
 
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -16,9 +17,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Servers that are shared by all tests in a JVM, because starting one takes seconds. Tests that use
- * them must clean up after themselves. To get one, declare a parameter of one of the nested types.
- * It starts on first use and stops at the end of the run.
+ * Servers that are shared by all tests in a JVM, because starting one takes seconds. Each starts on
+ * first use and stops at the end of the run. To get one, declare a parameter of type {@link
+ * SharedLayouts} for servers in this JVM, or of a nested type for real processes. Tests that use
+ * the processes must clean up after themselves.
  */
 public final class SharedServers implements ParameterResolver {
 
@@ -56,17 +58,27 @@ public final class SharedServers implements ParameterResolver {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
-        return type == SharedCluster.class || type == SharedNode.class;
+        return type == SharedCluster.class
+                || type == SharedNode.class
+                || type == SharedLayouts.class;
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == SharedCluster.class
+        Class<?> type = parameter.getParameter().getType();
+        if (type == SharedLayouts.class) return layouts(context);
+        return type == SharedCluster.class
                 ? startOnce(
                         context,
                         SharedCluster.class,
                         () -> new SharedCluster(QuickLocalCluster.start(directory("cluster"))))
                 : startOnce(context, SharedNode.class, () -> new SharedNode(startNode()));
+    }
+
+    /** Returns the servers in this JVM to another extension. */
+    public static SharedLayouts layouts(ExtensionContext context) {
+        return startOnce(
+                context, SharedLayouts.class, () -> new SharedLayouts(directory("layouts")));
     }
 
     private static Node startNode() throws IOException {
