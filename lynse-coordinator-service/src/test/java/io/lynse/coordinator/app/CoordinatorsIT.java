@@ -209,7 +209,6 @@ class CoordinatorsIT {
     }
 
     @Test
-    @Tag("long")
     void aStoppingLeaderForwardsRequestsFromKeptAliveConnectionsToTheNextLeader() throws Exception {
         standby.close();
         leader.close();
@@ -341,13 +340,13 @@ class CoordinatorsIT {
     }
 
     @Test
-    @Tag("long")
     void aControlRequestIsRejectedWithoutALeader() {
         assertRejectedWithoutALeader();
     }
 
     @Test
-    @Tag("long") // asserts a duration
+    @Tag("long")
+    @Tag("timing")
     void rejectsPromptlyWithoutALeader() {
         assertThat(assertRejectedWithoutALeader()).isLessThan(Duration.ofSeconds(10));
     }
@@ -388,7 +387,6 @@ class CoordinatorsIT {
 
     /** The duplicate has the same id but its own cache file. */
     @Test
-    @Tag("long")
     void duplicateCoordinatorIdWarnsAndDoesNotBecomeLeader() {
         var logger = (Logger) LoggerFactory.getLogger(LeaseElector.class);
         var appender = new ListAppender<ILoggingEvent>();
@@ -441,7 +439,6 @@ class CoordinatorsIT {
 
     /** A slow request must not delay the handover. */
     @Test
-    @Tag("long")
     void theLeaseIsHandedOverBeforeTheLastRequestHasEnded() throws InterruptedException {
         var gate = new CountDownLatch(1);
         listing = gate;

@@ -12,14 +12,12 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.index.IndexParameters;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
 
 /** The format level and the limits of collection properties in the cluster metadata. */
-@Tag("long")
 class ClusterPropertiesIT extends TwoGroupTestBase {
 
     @Test

@@ -26,7 +26,6 @@ import io.lynse.model.field.FieldBlock;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -192,7 +191,6 @@ class KeyedWritesIT extends TwoGroupTestBase {
      * the retry.
      */
     @Test
-    @Tag("long")
     void retryResolvesCollisionsInAPreviouslyUnavailableGroup() {
         generate(1, null);
         Ids ahead = Ids.of(LongStream.range(3, 13).toArray());

@@ -116,7 +116,8 @@ class GroupCallsTest {
 
     /** A final attempt with no time left would turn the rejection into an unknown outcome. */
     @Test
-    @Tag("long") // fails if the JVM pauses for 100 ms just before an attempt
+    @Tag("long")
+    @Tag("timing") // fails if the JVM pauses for 100 ms just before an attempt
     void writeRejectedUntilItsDeadlineFailsAsUnavailable() {
         var error = new LynseError.Unavailable("unavailable", TIMEOUT);
         try (var shards = ShardClients.overChannels(FakeShard::channel);

@@ -234,7 +234,8 @@ class GroupReadsTest {
     }
 
     @Test
-    @Tag("long") // fails if the metadata takes more than 300 ms to respond
+    @Tag("long")
+    @Tag("timing") // fails if the metadata takes more than 300 ms to respond
     void neverReadsUnconfirmedWhileTheMetadataResponds() {
         useShortMetadataTimeout();
         long start = System.nanoTime();

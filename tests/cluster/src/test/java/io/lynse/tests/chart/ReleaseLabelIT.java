@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.monitoring.Prometheus;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +27,6 @@ import java.util.regex.Pattern;
  * The {@code release} label separates the alerts and dashboards of clusters that share a
  * Prometheus.
  */
-@Tag("long")
 class ReleaseLabelIT {
 
     private static final Path MONITORING = Helm.CHART.resolve("monitoring");

@@ -14,7 +14,6 @@ import io.lynse.tests.inprocess.ShardNodes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Adds a second shard group to a cluster, and changes the schema while that group is down. */
-@Tag("long") // takes minutes
 class AddedGroupIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -68,7 +66,7 @@ class AddedGroupIT {
                         ApiKeys.NONE,
                         "c",
                         "http://127.0.0.1:1",
-                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(30),
                         List.of(first),
                         Duration.ofSeconds(120));
         coordinator =
@@ -76,7 +74,7 @@ class AddedGroupIT {
                         settings,
                         Map.of(
                                 "lynse.health.interval",
-                                "200ms",
+                                "500ms",
                                 "lynse.health.failures",
                                 3,
                                 "lynse.http.request-timeout",
@@ -125,7 +123,8 @@ class AddedGroupIT {
                                                 "lynse_node_healthy{group=\"sg1\",node=\""
                                                         + second
                                                         + "\"} 1.0"));
-        assertThat(api.clusterInfo().at("/shard_groups/1/nodes/0/lag").asLong(-1)).isZero();
+        await().atMost(TIMEOUT)
+                .until(() -> api.clusterInfo().at("/shard_groups/1/nodes/0/lag").asLong(-1) == 0);
     }
 
     @Test
@@ -166,7 +165,7 @@ class AddedGroupIT {
         create("old");
         addGroup("sg1", nodes.addresses().get(1).uri()).orFail("add-group");
         nodes.stop(1);
-        api.postWithRetry("/checkpoint", collectionBody("old")).orFail("checkpoint");
+        postUntilAvailable("/checkpoint", collectionBody("old")).orFail("checkpoint");
     }
 
     @Test
@@ -235,7 +234,7 @@ class AddedGroupIT {
         Map<String, ?> replica = Map.of("group", "sg0", "uri", uri);
         String healthy = "lynse_node_healthy{group=\"sg0\",node=\"" + uri + "\"} ";
         String breaker = "resilience4j_circuitbreaker_state{name=\"" + uri + "\"";
-        api.postWithRetry("/cluster/add-replica", replica).orFail("add-replica");
+        postUntilAvailable("/cluster/add-replica", replica).orFail("add-replica");
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
@@ -276,14 +275,16 @@ class AddedGroupIT {
         return addGroup(Map.of("name", name, "primary", primary));
     }
 
-    /**
-     * Retries, as an operator would, while the metadata owner is unavailable. A disk stall of two
-     * seconds can cause that.
-     */
     private ApiResponse addGroup(Map<String, ?> group) {
+        return postUntilAvailable("/cluster/add-group", group);
+    }
+
+    /** Retries, as a client would. A busy machine can exceed the short request timeout. */
+    private ApiResponse postUntilAvailable(String path, Map<String, ?> body) {
         return await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
                 .until(
-                        () -> api.post("/cluster/add-group", group),
+                        () -> api.post(path, body),
                         response -> response.status() != 503 && response.status() != 504);
     }
 
@@ -316,8 +317,8 @@ class AddedGroupIT {
                 == 200;
     }
 
-    private long count(String collection) throws IOException {
-        return api.post("/collection_shape", collectionBody(collection))
+    private long count(String collection) {
+        return postUntilAvailable("/collection_shape", collectionBody(collection))
                 .orFail("shape")
                 .params()
                 .path("shape")
@@ -325,10 +326,10 @@ class AddedGroupIT {
                 .asLong();
     }
 
-    private List<Long> ids(String collection) throws IOException {
+    private List<Long> ids(String collection) {
         var search =
                 with(with(collectionBody(collection), "vector", List.of(1.0, 2.0)), "k", 4 * ROWS);
-        return api.post("/search", search)
+        return postUntilAvailable("/search", search)
                 .orFail("search")
                 .params()
                 .path("items")

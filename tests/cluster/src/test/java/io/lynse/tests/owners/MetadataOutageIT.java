@@ -23,7 +23,6 @@ import io.lynse.tests.inprocess.ShardNodes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +41,6 @@ import java.util.stream.Stream;
  * Tests a coordinator while metadata owners are down. The cluster has four single-node groups, of
  * which the first three are the owners.
  */
-@Tag("long")
 class MetadataOutageIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -82,12 +80,13 @@ class MetadataOutageIT {
 
     @Test
     void metadataToleratesOneOwnerDownButNotTwo() throws IOException {
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                metadata().at("/healthy_owners").asInt() == 3
-                                        && !metadata().at("/degraded").asBoolean());
-        JsonNode healthy = metadata();
+        JsonNode healthy =
+                await().atMost(TIMEOUT)
+                        .until(
+                                this::metadata,
+                                status ->
+                                        status.at("/healthy_owners").asInt() == 3
+                                                && !status.at("/degraded").asBoolean());
         assertThat(healthy.at("/mode").asString()).isEqualTo("replicated");
         assertThat(healthy.at("/owners"))
                 .hasSize(3)
@@ -179,15 +178,22 @@ class MetadataOutageIT {
         assertThat(directory.resolve("state.json").toFile().delete()).isTrue();
         List<NodeAddress> owners = cluster.inferredOwners();
         startCoordinator(owners);
-        assertThat(api().get("/list_databases").text()).contains("db");
+        awaitDatabaseListed("without a cache");
         assertGroupsServe(0, 1, 2);
 
         stopCoordinator();
         assertThat(directory.resolve("state.json").toFile().delete()).isTrue();
         cluster = ClusterConfig.NONE;
         startCoordinator(owners);
-        assertThat(api().get("/list_databases").text()).as("no cluster.json either").contains("db");
+        awaitDatabaseListed("no cluster.json either");
         assertGroupsServe(0, 1, 2);
+    }
+
+    private void awaitDatabaseListed(String description) {
+        await(description)
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(api().get("/list_databases").text()).contains("db"));
     }
 
     private void assertGroupsServe(int... groups) {

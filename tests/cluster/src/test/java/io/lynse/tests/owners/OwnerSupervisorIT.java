@@ -28,7 +28,6 @@ import io.lynse.tls.Tls;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,12 +86,11 @@ class OwnerSupervisorIT {
     }
 
     @Test
-    @Tag("long")
     void oneOwnerBecomesThreeAndOneAgainWhileTheClusterRuns() throws Exception {
         ShardNodes nodes = nodes(3);
         List<NodeAddress> all = nodes.addresses();
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
-        metadata.propose(new Command.CreateDatabase("db"), Deadline.after(TIMEOUT));
+        createDatabase(metadata, "db");
         OwnerSupervisor controller =
                 controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         assertThat(uris(changeOwners(controller, all)))
@@ -119,13 +117,7 @@ class OwnerSupervisorIT {
                 .containsExactly(all.get(1).uri());
         nodes.stop(0);
         nodes.stop(2);
-        assertThat(
-                        metadata.propose(
-                                        new Command.CreateDatabase("alone"),
-                                        Deadline.after(TIMEOUT))
-                                .image()
-                                .databases())
-                .hasSize(3);
+        assertThat(createDatabase(metadata, "alone")).hasSize(3);
     }
 
     /** Former owners keep their outdated metadata, and the configured owner is one of them. */

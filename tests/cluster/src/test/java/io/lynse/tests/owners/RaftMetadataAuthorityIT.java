@@ -27,7 +27,6 @@ import io.lynse.tests.inprocess.ShardNodes;
 import io.lynse.tls.Tls;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
@@ -46,7 +45,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /** Tests the coordinators' access to the cluster metadata, which real shard nodes store. */
-@Tag("long")
 class RaftMetadataAuthorityIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -206,11 +204,7 @@ class RaftMetadataAuthorityIT {
         nodes.stop(1);
         RaftMetadataAuthority after = coordinator("a", nodes);
         assertThat(after.image().databases()).as("served from the cache").contains("db");
-        assertThatThrownBy(
-                        () ->
-                                after.propose(
-                                        new Command.CreateDatabase("more"),
-                                        Deadline.after(Duration.ofSeconds(5))))
+        assertThatThrownBy(() -> after.propose(new Command.CreateDatabase("more"), deadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed ->
@@ -270,7 +264,7 @@ class RaftMetadataAuthorityIT {
     void recreatesCorruptOrDeletedCacheFromOwners() throws Exception {
         ShardNodes nodes = nodes(1);
         RaftMetadataAuthority first = coordinator("a", nodes);
-        first.propose(new Command.CreateDatabase("db"), deadline());
+        OwnerSupervisorIT.createDatabase(first, "db");
         stop(first);
         String before = Files.readString(directory.resolve("a.json"));
         Files.writeString(directory.resolve("a.json"), before.substring(0, before.length() / 2));
@@ -469,18 +463,15 @@ class RaftMetadataAuthorityIT {
         FileSystemUtils.deleteRecursively(nodes.metadataDirectory(0));
         nodes.start(0);
         recovery.recover(coordinator.image(), Deadline.after(TIMEOUT));
-        assertThat(
-                        coordinator("a", nodes)
-                                .propose(new Command.CreateDatabase("new"), Deadline.after(TIMEOUT))
-                                .image()
-                                .databases())
+        assertThat(OwnerSupervisorIT.createDatabase(coordinator("a", nodes), "new"))
                 .contains("later", "new");
     }
 
     @Test
     void noOpProposalReturnsCurrentImage() throws Exception {
         RaftMetadataAuthority coordinator = coordinator("a", nodes(1));
-        coordinator.propose(new Command.CreateDatabase("db"), deadline());
+        OwnerSupervisorIT.createDatabase(coordinator, "db");
+
         var again = coordinator.propose(new Command.CreateDatabase("db"), deadline());
         assertThat(again.records()).isEmpty();
         assertThat(again.image().databases()).contains("db");
@@ -502,7 +493,7 @@ class RaftMetadataAuthorityIT {
     }
 
     private static Deadline deadline() {
-        return Deadline.after(Duration.ofSeconds(20));
+        return Deadline.after(TIMEOUT);
     }
 
     private ShardNodes nodes(int count) {

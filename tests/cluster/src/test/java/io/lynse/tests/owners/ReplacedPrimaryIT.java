@@ -30,7 +30,6 @@ import io.lynse.tls.Tls;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
@@ -148,7 +147,6 @@ class ReplacedPrimaryIT {
      * replica must still be promoted.
      */
     @Test
-    @Tag("long")
     void replacesPrimaryThatHasAnotherClustersDisk() throws Exception {
         startCoordinator();
         create("docs");
@@ -173,7 +171,6 @@ class ReplacedPrimaryIT {
 
     /** The backup is from an earlier epoch, as is usual for a backup of a stopped node. */
     @Test
-    @Tag("long")
     void aPrimaryRestoredFromABackupWaitsForItsReplicaAndLosesNothing() throws Exception {
         startCoordinator();
         create("docs");

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,14 +51,12 @@ class ReleasedClusterIT {
         open(Fixture.unpack(version, "cluster.zip", tempDir));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#ATTACHMENT_VERSIONS")
     void aClusterWithVectorFieldsOpensFromItsDirectories(String version) throws IOException {
         open(Fixture.unpack(version, "attachments-cluster.zip", tempDir));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#CHANGE_VERSIONS")
     void aClusterWithAliasesAndPropertiesOpensFromItsDirectories(String version)

@@ -8,7 +8,6 @@ import io.lynse.testkit.process.EqualCluster;
 import io.lynse.tests.inprocess.Server;
 
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,6 @@ import java.util.function.Consumer;
  * groups of two members. The nodes use fixed addresses, as in {@link ReleasedClusterIT}.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address other than 127.0.0.1")
-@Tag("long")
 class ReleasedEqualNodesIT {
 
     private static final int LOCK_PORT = 8600;

@@ -11,7 +11,6 @@ import io.lynse.testkit.process.LynseProcess;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.streams.NumberedEvents;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,6 @@ class ReleasedLogLifecycleIT {
         verifyStandalone(unpackInPlace(version, "lifecycle-node.zip"), "stopped");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#LOG_LIFECYCLE_VERSIONS")
     void aStandaloneNodeReplaysItsLog(String version) throws IOException {
@@ -54,7 +52,6 @@ class ReleasedLogLifecycleIT {
             verifyStandalone(fixture, state);
     }
 
-    @Tag("long")
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address other than 127.0.0.1")
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#LOG_LIFECYCLE_VERSIONS")

@@ -7,7 +7,6 @@ import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.model.LogSettings;
 import io.lynse.tests.inprocess.Server;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,6 @@ import java.util.Map;
  * stopped}, the settings are in the catalog or a Raft snapshot. In {@code killed}, the log has
  * later ones. The stored retention clock keeps the events, however old the fixture is.
  */
-@Tag("long")
 class ReleasedLogSettingsIT {
     private static final int LOCK_PORT = 8600;
     private static final List<String> STATES = List.of("stopped", "killed");

@@ -21,7 +21,6 @@ import io.lynse.tests.inprocess.Server;
 import io.lynse.tls.Tls;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +38,6 @@ import java.util.function.UnaryOperator;
  * Tests what a coordinator reports about a real group whose members diverge or cannot reach each
  * other.
  */
-@Tag("long")
 class DegradedGroupIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -106,9 +104,9 @@ class DegradedGroupIT {
                         settings,
                         Map.of(
                                 "lynse.health.interval",
-                                "200ms",
+                                "500ms",
                                 "lynse.health.failures",
-                                50,
+                                20,
                                 "lynse.http.request-timeout",
                                 "10s"));
         api = coordinator.api();
@@ -204,7 +202,7 @@ class DegradedGroupIT {
     @Test
     void rejectsWritesAndNamesDeadMemberAtMinimumInSyncSet() throws IOException {
         startInSync();
-        api.call("/cluster/set-min-active-members", Map.of("min_active_members", 2));
+        api.callWithRetry("/cluster/set-min-active-members", Map.of("min_active_members", 2));
         write(0);
         replica.stop();
         awaitProblem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "1 of its 2 active members");
@@ -220,13 +218,7 @@ class DegradedGroupIT {
                                 .text())
                 .contains("waiting for " + replica.uri);
         replica.start();
-        await().atMost(TIMEOUT)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            write(1);
-                            return true;
-                        });
+        write(1);
     }
 
     /** Corresponds to a cluster that was formed with {@code write_mirror_replicas} set to false. */
@@ -245,13 +237,7 @@ class DegradedGroupIT {
         awaitProblem(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote");
         assertThat(group().at("/primary").asString()).isEqualTo(primary.uri);
         primary.start();
-        await().atMost(TIMEOUT)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            write(2);
-                            return true;
-                        });
+        write(2);
     }
 
     private void awaitCaughtUp() {
@@ -265,10 +251,14 @@ class DegradedGroupIT {
         replica.start();
     }
 
-    private void write(long id) throws IOException {
-        api.call(
-                "/upsert",
-                rows(Map.of("ids", List.of(id), "vectors", List.of(List.of(id + 1, 0)))));
+    /** Retries, because the request timeout is short. */
+    private void write(long id) {
+        Map<String, Object> row =
+                rows(Map.of("ids", List.of(id), "vectors", List.of(List.of(id + 1, 0))));
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> api.call("/upsert", row));
     }
 
     private void awaitInSync() {

@@ -41,7 +41,6 @@ import java.util.stream.Stream;
  * Tests that a member is rebuilt from a snapshot automatically if it cannot catch up from the
  * primary's log, or if its data is corrupt.
  */
-@Tag("long")
 class SnapshotRebuildIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -146,6 +145,8 @@ class SnapshotRebuildIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("timing") // must stop the replica before its fetch ends
     void interruptedFetchResumesAfterRestart() {
         primary.stop();
         primary.snapshotSettings = CatchUpSettings.DEFAULT.withBytesPerSecond(4_000_000);

@@ -16,7 +16,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Restores a cluster from {@code cluster.json} whose group sg0 has one member, and sg1 two. */
-@Tag("long")
 class ClusterRestoreIT {
     private static final Map<String, Object> RESTORE = Map.of("lynse.restore.from-bucket", true);
 

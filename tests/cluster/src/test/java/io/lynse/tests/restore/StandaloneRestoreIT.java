@@ -14,7 +14,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.RowModel;
 import io.lynse.tests.inprocess.Server;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-@Tag("long")
 class StandaloneRestoreIT {
     private static final Map<String, Object> RESTORE = Map.of("lynse.restore.from-bucket", true);
 

@@ -7,7 +7,6 @@ import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +23,6 @@ import java.util.stream.IntStream;
  * Uses the features of format level 2 on real nodes and real Raft metadata. Group {@code sg0} has
  * nodes 0, 1 and 2, and {@code sg1} has node 3.
  */
-@Tag("long")
 class ClusterFormatLevelIT {
     private static final List<Integer> IDS = IntStream.range(0, 20).boxed().toList();
 

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -125,7 +124,6 @@ class ClusterStreamsIT {
 
     @Test
     @Order(4)
-    @Tag("long")
     void aSizeLimitKeepsTheNewestEventsOfAllGroups() throws IOException {
         standby.api()
                 .callWithRetry(
@@ -227,9 +225,8 @@ class ClusterStreamsIT {
 
     @Test
     @Order(8)
-    @Tag("long")
     void retriesWithoutAKeyWhileAGroupIsDownStoreEachEventOnce() throws IOException {
-        // The earlier tests that stop these nodes run in another tier.
+        // The earlier tests have stopped these nodes, unless this test runs alone.
         nodes.stop(0);
         nodes.stop(1);
         StreamCoordinators.awaitStatus(leader.api(), "down");

@@ -12,7 +12,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Searches all data directories and the bucket for the text of deleted events. */
-@Tag("long")
 class DeletedEventsClusterIT {
     private static final String SECRET = "sk_live_51Hx";
     private static final String DROPPED = "only_in_the_dropped_stream";

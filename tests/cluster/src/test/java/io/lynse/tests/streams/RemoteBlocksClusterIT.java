@@ -7,7 +7,6 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Group {@code sg0} has nodes 0 and 1. Node 2 is group {@code sg1} and the metadata owner. */
-@Tag("long")
 class RemoteBlocksClusterIT {
     @TempDir Path directory;
 

@@ -41,7 +41,6 @@ class StandaloneStreamsIT {
     @TempDir Path directory;
 
     @Test
-    @Tag("long")
     void eventsAndKeysSurviveARestartUntilTheEventsExpire() throws IOException {
         int severalParts = 60_000;
         try (Server node = Server.node(directory)) {
@@ -141,7 +140,6 @@ class StandaloneStreamsIT {
     }
 
     @Test
-    @Tag("long")
     void rulesSurviveARestartAndOverruleTheDefaultRetention() throws IOException {
         String route = "/cluster/set-retention";
         try (Server node = Server.node(directory)) {
@@ -206,6 +204,7 @@ class StandaloneStreamsIT {
     /** Stopping the node writes a segment for each stream. */
     @Test
     @Tag("long")
+    @Tag("size")
     void aStreamOverTheLimitCostsNoOtherEvent() throws IOException {
         IntFunction<String> item =
                 n -> "{\"index\":{\"_index\":\"s" + n + "\"}}\n{\"n\":" + n + "}\n";

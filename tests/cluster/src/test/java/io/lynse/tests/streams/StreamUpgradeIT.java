@@ -8,7 +8,6 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-@Tag("long")
 class StreamUpgradeIT {
     @TempDir Path directory;
 

@@ -16,7 +16,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.StatusProblems;
 import io.lynse.tests.inprocess.Server;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 
 /** Tests the uploads of complete nodes and coordinators, and the status that reports them. */
-@Tag("long")
 class UploadLayoutsIT {
     private static final Map<String, String> ROWS =
             Map.of("database_name", "shop", "collection_name", "rows");
@@ -62,7 +60,6 @@ class UploadLayoutsIT {
     }
 
     @Test
-    @Tag("long")
     void emptyGroupsPublishAndAMemberWithoutAStoreIsReported() throws IOException {
         try (Server a = node("a", storeSettings());
                 Server b = node("b", Map.of());

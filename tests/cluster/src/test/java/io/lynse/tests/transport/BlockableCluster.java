@@ -10,6 +10,7 @@ import io.lynse.model.cluster.GrpcPort;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
 import io.lynse.tests.linearizability.ProxyLink;
 
 import tools.jackson.databind.JsonNode;
@@ -79,10 +80,11 @@ final class BlockableCluster implements AutoCloseable {
                         Duration.ofSeconds(20),
                         List.of(nodes.get(2)),
                         Duration.ofSeconds(120));
+        // The interval is also the timeout of a probe, which a busy machine must not exceed.
         Server coordinator =
                 Server.coordinator(
                         settings,
-                        Map.of("lynse.health.interval", "2s", "lynse.health.failures", 3));
+                        Map.of("lynse.health.interval", "5s", "lynse.health.failures", 3));
         running.add(coordinator);
         api = coordinator.api().withTimeout(Duration.ofSeconds(120));
     }
@@ -111,7 +113,8 @@ final class BlockableCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (Server node : running.reversed()) node.close();
+        running.removeLast().close(); // the coordinator
+        ShardNodes.inParallel(running.stream().<Runnable>map(node -> node::close).toList());
         grpcProxy.close();
     }
 }

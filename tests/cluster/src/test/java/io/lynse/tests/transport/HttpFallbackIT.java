@@ -12,7 +12,6 @@ import io.lynse.tests.streams.NumberedEvents;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,6 @@ import java.util.stream.IntStream;
  * Blocks a primary's gRPC port, but not its HTTP port, while clients send requests. The port is
  * then unblocked again.
  */
-@Tag("long")
 class HttpFallbackIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
@@ -79,7 +77,6 @@ class HttpFallbackIT {
 
     @ParameterizedTest
     @EnumSource(FailureMode.class)
-    @Tag("long") // takes minutes
     void requestsFallBackToHttpAndReturnToGrpc(FailureMode mode) throws Exception {
         rows = Map.of("database_name", "db", "collection_name", mode.name());
         await().atMost(TIMEOUT)

@@ -10,7 +10,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -61,7 +60,6 @@ class IdempotencyE2E {
         }
     }
 
-    @Tag("long")
     @Test
     void clusterDeduplicatesAcrossRestart() throws Exception {
         try (Cluster cluster = Cluster.builder("idempotency-cluster").singleNodeGroups(2).build()) {

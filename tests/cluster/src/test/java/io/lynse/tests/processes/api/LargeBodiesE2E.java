@@ -33,8 +33,9 @@ import java.util.concurrent.Future;
  * with nothing written. Afterwards, no process may still hold request memory or have run out of
  * memory.
  */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+@Tag("size")
 class LargeBodiesE2E {
 
     private static final int ROWS = 100_000;

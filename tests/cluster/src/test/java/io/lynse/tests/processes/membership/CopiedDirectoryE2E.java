@@ -13,7 +13,6 @@ import io.lynse.tests.processes.Traffic;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
@@ -50,7 +49,6 @@ class CopiedDirectoryE2E {
         group.close();
     }
 
-    @Tag("long")
     @Test
     void replicaSeededFromCopiedDirectoryJoinsInSyncSet() throws IOException {
         Node primary = group.member(0);
@@ -102,7 +100,6 @@ class CopiedDirectoryE2E {
     }
 
     /** The metadata owner is the only member of group {@code sg1}. */
-    @Tag("long")
     @Test
     void adoptedCopyOfAnOwnerDoesNotBecomeAnOwner() throws IOException {
         Node owner = group.owner();

@@ -11,7 +11,6 @@ import io.lynse.tests.processes.ReplicatedGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -43,7 +42,6 @@ class MovedMembersE2E {
         group.close();
     }
 
-    @Tag("long")
     @Test
     void memberCanMoveToANewAddress() throws IOException {
         write();

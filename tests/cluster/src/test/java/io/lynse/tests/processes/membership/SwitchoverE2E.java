@@ -11,7 +11,6 @@ import io.lynse.tests.processes.Traffic;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -30,7 +29,6 @@ import java.util.stream.IntStream;
  * a shutdown, a kill, and data corruption.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
 class SwitchoverE2E {
 
     private static final int CLIENTS = 3;

@@ -179,9 +179,10 @@ class CoordinatorsE2E {
         assertThat(first.stop()).as("exit code").isIn(0, 143);
     }
 
-    @Tag("long")
     @Test
     @Order(5)
+    @Tag("long")
+    @Tag("timing")
     void standbyTakesOverImmediatelyFromStoppedLeader() throws IOException {
         first = startCoordinator("c1-again", "c1");
         awaitLeadership(first);
@@ -199,7 +200,6 @@ class CoordinatorsE2E {
         awaitRole(second, "single"); // the stopped coordinator announced its shutdown
     }
 
-    @Tag("long")
     @Test
     @Order(6)
     void secondProcessWithSameIdDoesNotBecomeLeader() throws IOException {

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
  * coordinator starts without a cache.
  */
 @Tag("long")
+@Tag("size")
 class ManyCollectionsE2E {
 
     private static final int COLLECTIONS = 1000;

@@ -14,7 +14,6 @@ import io.lynse.tests.StatusProblems;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
@@ -29,7 +28,6 @@ import java.util.stream.Stream;
  * A cluster with a single metadata owner that stores no rows, and two single-node groups. Tests the
  * loss of the owner's disk, and changing from one owner to three and back.
  */
-@Tag("long")
 class OneOwnerE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -44,7 +44,6 @@ import java.util.stream.IntStream;
  * request within 15 s of restarting all three. The assertions allow for a busy machine, but stay
  * far below the request deadline.
  */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OwnersLostE2E {
 
@@ -90,6 +89,8 @@ class OwnersLostE2E {
     }
 
     @Test
+    @Tag("long")
+    @Tag("timing")
     void controlRequestsSurviveLossOfTheRaftLeader() throws IOException {
         try (MetadataLoad load = MetadataLoad.start(coordinator.api())) {
             awaitMoreSuccesses(load, 20);
@@ -99,6 +100,8 @@ class OwnersLostE2E {
     }
 
     @Test
+    @Tag("long")
+    @Tag("timing")
     void controlRequestsSurviveLossOfAnyOneOwner() throws IOException {
         try (MetadataLoad load = MetadataLoad.start(coordinator.api())) {
             awaitMoreSuccesses(load, 20);
@@ -136,6 +139,8 @@ class OwnersLostE2E {
     }
 
     @Test
+    @Tag("long")
+    @Tag("timing")
     void withoutQuorumChangesAreRejectedAndRowsAreStillServed() throws IOException {
         Node survivor = leader();
         List<Node> lost = owners.stream().filter(owner -> !owner.equals(survivor)).toList();

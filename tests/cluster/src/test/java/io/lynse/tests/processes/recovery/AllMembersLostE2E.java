@@ -13,7 +13,6 @@ import io.lynse.tests.processes.RowRouting;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +32,6 @@ import java.util.stream.LongStream;
  * group must continue with C's data.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
 class AllMembersLostE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);

@@ -9,7 +9,6 @@ import io.lynse.testkit.process.Node;
 import io.lynse.tests.BinaryBodyBuilder;
 import io.lynse.tests.processes.ReplicatedGroup;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -32,7 +31,6 @@ class FailedDiskE2E {
     private int attemptedRows;
     private int acknowledgedRows;
 
-    @Tag("long")
     @Test
     void nodeExitsAfterFatalDiskErrorAndRecoversOnRestart() throws Exception {
         try (var group = new ReplicatedGroup("failed-disk", 2).start()) {

@@ -110,9 +110,10 @@ class KillEverythingE2E {
      * Runs only in the long tier, because the engine's crash tests and the fault runs also cover
      * these points.
      */
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = "DURING_A_CHECKPOINT", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("long")
+    @Tag("repetitions")
     void acknowledgedRowsSurviveOtherKillPoints(KillPoint point) throws IOException {
         acknowledgedRowsSurvive(point);
     }
@@ -158,7 +159,6 @@ class KillEverythingE2E {
     /**
      * The group continues in a new epoch, because a restarted primary never resumes its old one.
      */
-    @Tag("long")
     @Test
     void restartedPrimaryIsPromotedInANewEpoch() throws IOException {
         long other = epoch(0);

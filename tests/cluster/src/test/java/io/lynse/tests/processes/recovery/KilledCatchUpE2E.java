@@ -258,8 +258,9 @@ class KilledCatchUpE2E {
         group.awaitSameRows(collection);
     }
 
-    @Tag("long")
     @Test
+    @Tag("long")
+    @Tag("repetitions")
     void replicaConvergesDespiteRepeatedKills() throws Exception {
         System.out.printf("%s: seed %d%n", recoveryPath, SEED);
         int kills = 0;

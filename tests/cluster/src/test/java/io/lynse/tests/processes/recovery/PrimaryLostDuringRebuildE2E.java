@@ -11,7 +11,6 @@ import io.lynse.tests.processes.ReplicatedGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
@@ -63,7 +62,6 @@ class PrimaryLostDuringRebuildE2E {
         group.close();
     }
 
-    @Tag("long")
     @Test
     void rebuildingReplicaCanBeForcePromotedAndYieldsToIntactMember() throws IOException {
         group.awaitCommand("rebuild", Map.of("group", "sg0", "uri", replica.uri()));

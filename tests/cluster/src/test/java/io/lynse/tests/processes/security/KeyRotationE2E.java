@@ -10,7 +10,6 @@ import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.Traffic;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
@@ -25,7 +24,6 @@ import java.util.Map;
  * Rotates all API keys of a running cluster, in the three rounds of docs/operations/keys.md, while
  * a client writes and reads.
  */
-@Tag("long")
 class KeyRotationE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);

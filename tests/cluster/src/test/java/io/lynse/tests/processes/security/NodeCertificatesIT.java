@@ -29,7 +29,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -56,7 +55,6 @@ import javax.net.ssl.SSLSocket;
 /** A shard node in this JVM that requires node certificates, and callers with various ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
 class NodeCertificatesIT {
 
     private static final String PROBE = "/internal/grpc/lynse.v1.Shard/Probe";
@@ -174,7 +172,6 @@ class NodeCertificatesIT {
     }
 
     @Test
-    @Tag("long")
     void aRejectedCallerIsAcceptedAfterItReloadsItsCertificate() throws IOException {
         try (var context = reloading(mount("rejected", foreign, authority));
                 var clients = ShardClients.overNetwork(null, context.getBean(Tls.class))) {
@@ -193,7 +190,6 @@ class NodeCertificatesIT {
 
     /** Runs last, because the node no longer accepts the first authority afterward. */
     @Test
-    @Tag("long")
     @Order(Integer.MAX_VALUE)
     void rotatesTheAuthorityWhileCallsContinue() throws IOException {
         Certificate nextAuthority = Certificate.authority(directory, "next-authority");

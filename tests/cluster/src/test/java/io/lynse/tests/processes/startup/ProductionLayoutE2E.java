@@ -14,7 +14,6 @@ import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
@@ -120,7 +119,6 @@ class ProductionLayoutE2E {
      * "With the two-shard example above, the first primary http://10.0.0.11:7638 is the single
      * metadata owner."
      */
-    @Tag("long")
     @Test
     void oneCoordinatorInfersTheFirstPrimaryAsOwner() throws IOException {
         Api coordinator = startCoordinator("127.0.0.101", COORDINATOR);
@@ -141,7 +139,6 @@ class ProductionLayoutE2E {
      * "Pin replicated metadata owners explicitly", and "for coordinator HA, run another coordinator
      * with the same cluster.json".
      */
-    @Tag("long")
     @Test
     void secondCoordinatorTakesOverWithThreeOwners() throws IOException {
         Api first = startCoordinator("127.0.0.101", WITH_OWNERS);
