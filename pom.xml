@@ -113,6 +113,7 @@
 
     <!-- These defaults select the first test tier. The profiles below select the others: see CONTRIBUTING.md. -->
     <lynse.test.excluded>long</lynse.test.excluded> <!-- Tags to skip, or "none". -->
+    <lynse.test.classes>**/*Test.java</lynse.test.classes>
     <lynse.it.classes>**/*IT.java, **/*E2E.java</lynse.it.classes>
     <lynse.it.tags>smoke</lynse.it.tags> <!-- A JUnit tag expression. -->
     <!-- These classes run in the second tier, although their names select another one. -->
@@ -323,7 +324,7 @@
           <argLine>${lynse.test.jvm} ${lynse.test.jit}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
-            <include>**/*Test.java</include>
+            <include>${lynse.test.classes}</include>
           </includes>
           <excludes>
             <exclude>**/*$*</exclude>

@@ -10,13 +10,14 @@ started_at=$(date +%s)
 rows=()
 failed=0
 skipped=0
+flaky=''
 outcome='INTERRUPTED'
 
 # step NAME COMMAND...: returns 1 if the command failed. With CI=true, a skipped step counts as failed.
 step() {
   local name=$1 start=$SECONDS failed_before=$failed code result
   shift
-  printf '\n=== %s: %s\n' "$name" "$*"
+  printf '\n=== %s: %.200s\n' "$name" "$*"
   "$@"
   code=$?
   if [ $code -eq 0 ]; then
@@ -45,11 +46,14 @@ finish() {
   outcome=passed
   [ $failed -eq 0 ] || outcome="$failed FAILED"
   [ $skipped -eq 0 ] || outcome+=", $skipped skipped"
+  [ -z "$flaky" ] || outcome+=', with flaky tests'
   exit $((failed > 0))
 }
 
 print_summary() {
+  .ci/reports.py slowest "$started_at"
   [ $failed -eq 0 ] || print_failed_tests
+  [ -z "$flaky" ] || printf '\nFlaky classes, which timed out once (reports in target/flaky-reports): %s\n' "$flaky"
   printf '\n%-46s %9s  %s\n' step seconds result
   [ ${#rows[@]} -eq 0 ] || printf '%s\n' "${rows[@]}"
   printf '%-46s %9d  %s\n' total $SECONDS "$outcome"
@@ -90,7 +94,7 @@ find_jdk_25() {
 mvn_prebuilt() {
   local jdk forks=${LYNSE_TEST_FORKS:-2}
   jdk=$(find_jdk_25) || return
-  JAVA_HOME=$jdk mvn -Pprebuilt -Dlynse.test.forks="$forks" -Dlynse.cluster-test.forks=$((2 * forks)) "$@"
+  JAVA_HOME=$jdk mvn -Pprebuilt -Dlynse.test.forks="$forks" "$@"
 }
 
 # The build continues without the AOT caches, and the JVM ignores an unusable one. AOTMode=on makes that an error.
@@ -100,10 +104,50 @@ check_aot_caches() {
   bin/lynse serve --version && bin/lynse serve --role coordinator --version && bin/lynse server --version
 }
 
-# run_failsafe PROFILE: checks the results after all modules have run, so that one failure does not hide others.
-# The packages with the longest tests sort last. Starting with them keeps both JVMs busy until the end.
-run_failsafe() {
-  mvn_prebuilt -P"$1" -Dfailsafe.runOrder=reversealphabetical integration-test && mvn failsafe:verify
+# integration_tests OPTION...: leaves the results to check_results, so that one failure does not hide others.
+# The packages with the longest tests sort last. Starting with them keeps all JVMs busy until the end.
+integration_tests() {
+  mvn_prebuilt -Dfailsafe.runOrder=reversealphabetical -Dmaven.clean.skip "$@" integration-test
+}
+
+# A script can run several tiers, and each is checked alone.
+delete_results() {
+  rm -f {*,*/*}/target/failsafe-reports/failsafe-summary.xml
+  results_since=$(date +%s)
+}
+
+# check_results OPTION...: if all failures are time-outs, runs their classes once more, one at a time.
+check_results() {
+  local classes class
+  ! mvn --quiet failsafe:verify || return 0
+  classes=$(.ci/reports.py timed-out "$results_since") && [ -n "$classes" ] || return 1
+  mkdir -p target/flaky-reports
+  for class in ${classes//,/ }; do
+    find {*,*/*}/target/failsafe-reports -name "*$class.*" -exec cp {} target/flaky-reports \;
+  done
+  delete_results
+  LYNSE_TEST_FORKS=1 integration_tests "$@" --threads=1 -Dlynse.it.classes="$classes" && mvn --quiet failsafe:verify || return
+  flaky+=" ${classes//,/ }"
+  [ -z "${GITHUB_ACTIONS:-}" ] || echo "::warning::Flaky test classes: $classes"
+}
+
+run_failsafe() { # PROFILE
+  delete_results
+  integration_tests -P"$1" && check_results -P"$1"
+}
+
+# The cluster tests mostly wait for elections and timeouts, and the other modules' tests mostly compute. Maven would start
+# the cluster tests last, because their module depends on the others. So they get a second Maven process.
+run_second_tier() { # OPTION...
+  local log=target/cluster-tests.log forks=${LYNSE_TEST_FORKS:-2} status=0
+  delete_results
+  mkdir -p target
+  echo "The cluster tests write to $log, which is printed at the end of this step."
+  # The pipe carries no data. Unlike a background job, both of its sides stop at Ctrl-C.
+  LYNSE_TEST_FORKS=$((forks + 1)) integration_tests -Pintegration -DskipITs -pl tests/cluster -am "$@" >"$log" 2>&1 |
+    integration_tests -Pintegration --threads=1 -pl '!tests/cluster' "$@" || status=1
+  cat "$log"
+  [ $status -eq 0 ] && check_results -Pintegration
 }
 
 # Nodes that live for seconds start faster without the optimizing compiler.

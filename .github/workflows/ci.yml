@@ -29,7 +29,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('pom.xml', '*/pom.xml') }}
+          key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
           restore-keys: maven-
       # The runner sets HOME to a directory of its own, but Java uses the home directory of root.
       - run: HOME=/root .ci/run

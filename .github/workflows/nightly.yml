@@ -9,7 +9,33 @@ permissions:
   contents: read
 
 jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      image: node:22-bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - uses: actions/cache/restore@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
+          restore-keys: maven-
+      - run: HOME=/root ./mvnw -Pwarnings -DskipTests package
+      # The archive includes the sources, because bin/lynse and Maven rebuild whatever is older than its sources.
+      - run: tar --exclude=./.git --format=posix -cf /tmp/build.tar .
+      - uses: actions/upload-artifact@v5
+        with:
+          name: build
+          path: /tmp/build.tar
+          compression-level: 1
+          retention-days: 1
+
   debian:
+    needs: build
     name: ${{ matrix.areas }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -41,8 +67,13 @@ jobs:
       - uses: actions/cache/restore@v4
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('pom.xml', '*/pom.xml') }}
+          key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
           restore-keys: maven-
+      - uses: actions/download-artifact@v5
+        with:
+          name: build
+          path: /tmp
+      - run: tar -xf /tmp/build.tar && rm /tmp/build.tar
       - if: contains(matrix.areas, 'large-demo')
         id: embeddings
         uses: actions/cache@v4
@@ -63,7 +94,7 @@ jobs:
           EMBEDDING_SET: ${{ contains(matrix.areas, 'large-demo') && '/root/embeddings' || '' }}
         run: |
           read -ra areas <<<"$AREAS"
-          HOME=/root .ci/full "${areas[@]}"
+          HOME=/root .ci/full --prebuilt "${areas[@]}"
       - if: failure()
         uses: ./.github/actions/keep-logs
         with:

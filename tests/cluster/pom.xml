@@ -12,7 +12,6 @@
   <description>Whole-cluster tests</description>
   <properties>
     <lynse.test.jvm>${lynse.jvm} --add-modules jdk.incubator.vector</lynse.test.jvm>
-    <lynse.cluster-test.forks>1</lynse.cluster-test.forks>
   </properties>
 
   <dependencies>
@@ -56,7 +55,7 @@
   </build>
 
   <profiles>
-    <!-- The integration tests of this module mostly wait for elections and timeouts, so they get their own JVM count. -->
+    <!-- With -DskipITs, this profile runs the integration tests of this module alone, beside those of the others. -->
     <profile>
       <id>integration</id>
       <build>
@@ -64,7 +63,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration><forkCount>${lynse.cluster-test.forks}</forkCount></configuration>
+            <configuration><skipITs>false</skipITs></configuration>
           </plugin>
         </plugins>
       </build>

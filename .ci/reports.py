@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""Reads the test reports that Maven has written below the current directory.
+
+Usage: reports.py slowest SINCE     prints the slowest classes
+       reports.py timed-out SINCE   prints the failed integration test classes, if a second run of all of them is allowed
+Reports that are older than SINCE, a Unix time, are ignored.
+"""
+
+import re
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from xml.etree import ElementTree
+
+SLOWEST_COUNT = 20
+
+# More time-outs than this point to a fault of the product or the machine.
+RETRIED_CLASSES_MAX = 5
+
+TIMEOUTS = {
+    "java.util.concurrent.TimeoutException",
+    "java.net.SocketTimeoutException",
+    "java.net.http.HttpTimeoutException",
+    "java.net.http.HttpConnectTimeoutException",
+}
+CONDITION_TIMEOUT = "org.awaitility.core.ConditionTimeoutException"
+WAITS_FOR_A_SERVER = {"awaitReady", "awaitServing"}
+ASSERTION = re.compile(r"AssertionError|org\.opentest4j\.")
+FIRST_OWN_METHOD = re.compile(r"^\s+at io\.lynse\.[\w.$]+\.([\w$]+)\(", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Failure:
+    exception: str
+    trace: str
+
+
+@dataclass(frozen=True)
+class ClassReport:
+    name: str
+    seconds: float
+    failures: tuple[Failure, ...]
+
+
+def is_timeout(failure: Failure) -> bool:
+    """A wait for any other condition than a server's start is an assertion: it may wait for data that is lost."""
+    if ASSERTION.search(failure.trace):
+        return False
+    if failure.exception == CONDITION_TIMEOUT:
+        waiting = FIRST_OWN_METHOD.search(failure.trace)
+        return waiting is not None and waiting[1] in WAITS_FOR_A_SERVER
+    return failure.exception in TIMEOUTS
+
+
+def classes_to_retry(reports: list[ClassReport], failure_count: int) -> list[str]:
+    """Returns no class unless time-outs explain all failures that Maven has counted."""
+    failed = [report for report in reports if report.failures]
+    failures = [failure for report in failed for failure in report.failures]
+    if len(failures) != failure_count or len(failed) > RETRIED_CLASSES_MAX or not all(map(is_timeout, failures)):
+        return []
+    return [report.name for report in failed]
+
+
+def parse_report(xml: bytes) -> ClassReport:
+    suite = ElementTree.fromstring(xml)
+    failures = tuple(
+        Failure(result.get("type", ""), result.text or "")
+        for case in suite.iter("testcase")
+        for result in case
+        if result.tag in ("failure", "error")
+    )
+    return ClassReport(suite.get("name", ""), float(suite.get("time", "0").replace(",", "")), failures)
+
+
+def count_failures(summary_xml: bytes) -> int:
+    """A crashed test JVM leaves no report of its class, and counts as one more failure."""
+    summary = ElementTree.fromstring(summary_xml)
+    crashed = bool(summary.findtext("failureMessage")) or summary.get("timeout") == "true"
+    return int(summary.findtext("errors", "0")) + int(summary.findtext("failures", "0")) + crashed
+
+
+def read_files(pattern: str, since: float) -> list[bytes]:
+    files = (file for module in ("*", "*/*") for file in Path().glob(f"{module}/target/{pattern}"))
+    return [file.read_bytes() for file in files if file.stat().st_mtime >= since]
+
+
+def print_slowest(since: float) -> None:
+    reports = [parse_report(xml) for xml in read_files("*-reports/TEST-*.xml", since)]
+    if reports:
+        print(f"\n{'slowest test classes':<70} {'seconds':>9}")
+    for report in sorted(reports, key=lambda report: -report.seconds)[:SLOWEST_COUNT]:
+        print(f"{report.name.removeprefix('io.lynse.'):<70} {report.seconds:>9.0f}")
+
+
+def print_timed_out(since: float) -> None:
+    reports = [parse_report(xml) for xml in read_files("failsafe-reports/TEST-*.xml", since)]
+    failure_count = sum(map(count_failures, read_files("failsafe-reports/failsafe-summary.xml", since)))
+    print(",".join(classes_to_retry(reports, failure_count)))
+
+
+if __name__ == "__main__":
+    match sys.argv[1:]:
+        case ["slowest", start]:
+            print_slowest(float(start))
+        case ["timed-out", start]:
+            print_timed_out(float(start))
+        case _:
+            sys.exit(__doc__)

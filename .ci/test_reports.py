@@ -1,0 +1,58 @@
+import unittest
+
+from reports import (
+    CONDITION_TIMEOUT,
+    ClassReport,
+    Failure,
+    classes_to_retry,
+    count_failures,
+    is_timeout,
+    parse_report,
+)
+
+SLOW_REQUEST = Failure("java.net.http.HttpTimeoutException", "request timed out\n\tat io.lynse.testkit.http.Api.send(Api.java:1)")
+LOST_ROW = Failure("org.opentest4j.AssertionFailedError", "org.opentest4j.AssertionFailedError: expected: 3 but was: 2")
+
+
+def wait_in(method: str, cause: str = "") -> Failure:
+    frames = ["org.awaitility.core.ConditionFactory.until", method, "io.lynse.testkit.process.Node.awaitReady"]
+    return Failure(CONDITION_TIMEOUT, "".join(f"\tat {frame}(A.java:1)\n" for frame in frames) + cause)
+
+
+class RetryTest(unittest.TestCase):
+    def test_a_slow_request_or_start_is_a_timeout(self) -> None:
+        self.assertTrue(is_timeout(SLOW_REQUEST))
+        self.assertTrue(is_timeout(wait_in("io.lynse.testkit.process.LynseProcess.awaitReady")))
+
+    def test_an_assertion_is_no_timeout_even_if_it_waited(self) -> None:
+        self.assertFalse(is_timeout(LOST_ROW))
+        self.assertFalse(is_timeout(wait_in("io.lynse.tests.ReplicationIT.allRowsArrive")))
+        self.assertFalse(is_timeout(wait_in("io.lynse.tests.Group.awaitServing", "Caused by: java.lang.AssertionError")))
+        self.assertFalse(is_timeout(Failure(SLOW_REQUEST.exception, "Suppressed: " + LOST_ROW.trace)))
+
+    def test_only_the_classes_that_timed_out_are_retried(self) -> None:
+        reports = [ClassReport("A", 1, (SLOW_REQUEST, SLOW_REQUEST)), ClassReport("B", 1, ())]
+        self.assertEqual(classes_to_retry(reports, 2), ["A"])
+
+    def test_one_assertion_prevents_every_retry(self) -> None:
+        self.assertEqual(classes_to_retry([ClassReport("A", 1, (SLOW_REQUEST, LOST_ROW))], 2), [])
+        self.assertEqual(classes_to_retry([ClassReport("A", 1, (SLOW_REQUEST,)), ClassReport("B", 1, (LOST_ROW,))], 2), [])
+
+    def test_a_crashed_jvm_prevents_every_retry(self) -> None:
+        summary = b"<s timeout='false'><errors>1</errors><failures>0</failures><failureMessage>%b</failureMessage></s>"
+        reports = [ClassReport("A", 1, (SLOW_REQUEST,))]
+        self.assertEqual(classes_to_retry(reports, count_failures(summary % b"")), ["A"])
+        self.assertEqual(classes_to_retry(reports, count_failures(summary % b"The forked VM terminated")), [])
+
+    def test_many_timeouts_are_not_retried(self) -> None:
+        self.assertEqual(classes_to_retry([ClassReport(name, 1, (SLOW_REQUEST,)) for name in "ABCDEF"], 6), [])
+
+    def test_a_report_has_its_errors_and_failures(self) -> None:
+        report = parse_report(
+            b"""<testsuite name="A" time="1,200.5">
+                  <testcase><system-out>text</system-out></testcase>
+                  <testcase><error type="E">first</error></testcase>
+                  <testcase><failure type="F">second</failure></testcase>
+                </testsuite>"""
+        )
+        self.assertEqual(report, ClassReport("A", 1200.5, (Failure("E", "first"), Failure("F", "second"))))
