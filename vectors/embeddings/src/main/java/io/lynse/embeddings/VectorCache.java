@@ -1,12 +1,10 @@
 package io.lynse.embeddings;
 
-import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.LruCache;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.LinkedHashMap;
 
 /**
  * A thread-safe LRU cache from texts to vectors, with a limit in bytes. A vector of another
@@ -14,45 +12,33 @@ import java.util.LinkedHashMap;
  */
 final class VectorCache {
 
-    private static final long ENTRY_OVERHEAD_BYTES = 128;
+    private static final int ENTRY_OVERHEAD_BYTES = 128;
 
-    private final LinkedHashMap<String, float[]> entries = new LinkedHashMap<>(16, 0.75f, true);
-    private final MemoryAccount memory;
+    private final LruCache<String, float[]> vectors;
+    private int dimension;
 
     VectorCache(long bytesMax) {
-        memory =
-                MemoryPool.ofThisProcess()
-                        .openEvictable(MemoryUse.EMBEDDING_CACHE, bytesMax, this::evict);
+        vectors =
+                new LruCache<>(
+                        MemoryPool.ofThisProcess(),
+                        MemoryUse.EMBEDDING_CACHE,
+                        bytesMax,
+                        ENTRY_OVERHEAD_BYTES,
+                        (_, _) -> {});
     }
 
-    synchronized float @Nullable [] get(String text) {
-        return entries.get(text);
+    float @Nullable [] get(String text) {
+        return vectors.get(text);
     }
 
     synchronized void put(String text, float[] vector) {
-        if (!entries.isEmpty() && entries.sequencedValues().getFirst().length != vector.length) {
-            entries.clear();
-            memory.set(0);
-        }
-        remove(text);
-        entries.put(text, vector);
-        memory.add(size(text, vector));
-        evict(memory.usedBytes() - memory.capacity());
+        if (vector.length != dimension) vectors.clear();
+        dimension = vector.length;
+        long bytes = (long) Character.BYTES * text.length() + (long) Float.BYTES * vector.length;
+        vectors.put(text, vector, bytes);
     }
 
-    private synchronized void evict(long bytes) {
-        long target = Math.max(0, memory.usedBytes() - bytes);
-        while (memory.usedBytes() > target) remove(entries.sequencedKeySet().getFirst());
-    }
-
-    synchronized void remove(String text) {
-        float[] removed = entries.remove(text);
-        if (removed != null) memory.release(size(text, removed));
-    }
-
-    private static long size(String text, float[] vector) {
-        return ENTRY_OVERHEAD_BYTES
-                + (long) Character.BYTES * text.length()
-                + (long) Float.BYTES * vector.length;
+    void remove(String text) {
+        vectors.remove(text);
     }
 }

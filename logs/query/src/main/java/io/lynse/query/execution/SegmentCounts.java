@@ -1,8 +1,8 @@
 package io.lynse.query.execution;
 
+import io.lynse.memory.LruCache;
 import io.lynse.memory.MemoryUse;
 import io.lynse.query.aggregate.Aggregation.CountedFields;
-import io.lynse.query.budget.HeapCache;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.source.SegmentKey;
 
@@ -22,10 +22,10 @@ final class SegmentCounts {
 
     record Key(SegmentKey segment, CountedFields fields) {}
 
-    private final HeapCache<Key, byte[]> tables;
+    private final LruCache<Key, byte[]> tables;
 
     SegmentCounts() {
-        tables = new HeapCache<>(MemoryUse.SEGMENT_COUNT_CACHE);
+        tables = new LruCache<>(MemoryUse.SEGMENT_COUNT_CACHE);
     }
 
     /** Returns an encoded group table, {@link #TOO_MANY}, or null if the counts are not cached. */
@@ -34,6 +34,6 @@ final class SegmentCounts {
     }
 
     void put(Key key, byte[] table) {
-        tables.put(key, table, table.length + QueryBudget.sizeOf(key.fields.keys()));
+        tables.offer(key, table, table.length + QueryBudget.sizeOf(key.fields.keys()));
     }
 }

@@ -2,9 +2,9 @@ package io.lynse.streams.remote;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.LruCache;
 import io.lynse.memory.MemoryUse;
 import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.query.budget.HeapCache;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.ScanWait;
 import io.lynse.query.source.SegmentSummary;
@@ -87,8 +87,8 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
                     Thread.ofVirtual().name("lynse-download-", 0).factory());
 
     private final SummaryCache summaries = new SummaryCache(this::execute);
-    private final HeapCache<FrameKey, ObjectRange> frames =
-            new HeapCache<>(MemoryUse.REMOTE_FRAME_CACHE);
+    private final LruCache<FrameKey, ObjectRange> frames =
+            new LruCache<>(MemoryUse.REMOTE_FRAME_CACHE);
 
     // Least recently used first.
     private final Map<SegmentObject, CachedFile> files = new LinkedHashMap<>(16, 0.75f, true);
@@ -207,7 +207,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
         ObjectRange frame = frames.get(key);
         if (frame == null) {
             frame = read(object, offset, bytes);
-            frames.put(key, frame, bytes);
+            frames.offer(key, frame, bytes);
         }
         return frame;
     }

@@ -1,7 +1,7 @@
 package io.lynse.streams.remote;
 
+import io.lynse.memory.LruCache;
 import io.lynse.memory.MemoryUse;
-import io.lynse.query.budget.HeapCache;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.ScanWait;
@@ -31,8 +31,8 @@ final class SummaryCache {
     /** Bounds the requests to the store and the open chunk readers of the whole process. */
     private final Semaphore chunkReads = new Semaphore(PARALLEL_CHUNKS, true);
 
-    private final HeapCache<SegmentObject, CompletableFuture<Optional<SegmentSummary>>> summaries =
-            new HeapCache<>(MemoryUse.REMOTE_SUMMARY_CACHE);
+    private final LruCache<SegmentObject, CompletableFuture<Optional<SegmentSummary>>> summaries =
+            new LruCache<>(MemoryUse.REMOTE_SUMMARY_CACHE);
     private final Map<SegmentObject, CompletableFuture<Optional<SegmentSummary>>> running =
             new ConcurrentHashMap<>();
     private final Executor threads;
@@ -65,7 +65,7 @@ final class SummaryCache {
             }
             Optional<SegmentSummary> summary =
                     fits(total) ? Optional.of(total.toSummary()) : Optional.empty();
-            summaries.put(
+            summaries.offer(
                     object,
                     CompletableFuture.completedFuture(summary),
                     summary.isPresent() ? total.heapBytes() : 0);
