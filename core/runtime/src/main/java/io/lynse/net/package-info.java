@@ -1,6 +1,6 @@
 /**
  * Calls between processes: whether the other process is running, whether a call reached the right
- * node, and backoff.
+ * node, HTTP clients, and backoff.
  */
 @NullMarked
 package io.lynse.net;

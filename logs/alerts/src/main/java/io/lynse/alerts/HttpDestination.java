@@ -3,6 +3,7 @@ package io.lynse.alerts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.config.settings.AlertSettings;
+import io.lynse.net.HttpClients;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,7 @@ final class HttpDestination implements Destination, AutoCloseable {
 
     private final Kind kind;
     private final HttpRequest.Builder template;
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .followRedirects(HttpClient.Redirect.NEVER)
-                    .connectTimeout(TIMEOUT)
-                    .build();
+    private final HttpClient http = HttpClients.builder().connectTimeout(TIMEOUT).build();
 
     static List<HttpDestination> of(AlertSettings settings) {
         var all = new ArrayList<HttpDestination>();

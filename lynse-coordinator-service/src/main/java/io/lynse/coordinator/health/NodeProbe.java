@@ -10,6 +10,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.model.Deadline;
+import io.lynse.net.HttpClients;
 import io.lynse.net.TcpProbe;
 import io.lynse.tls.Tls;
 
@@ -45,11 +46,7 @@ public interface NodeProbe {
      * @param tls verifies the nodes' certificates
      */
     static NodeProbe over(ShardClients shards, Tls tls) {
-        HttpClient http =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .sslContext(tls.context())
-                        .build();
+        HttpClient http = HttpClients.builder(tls.context()).build();
         return (uri, assignment, timeout) -> {
             ShardClient node = shards.at(uri);
             if (node.address().isHosted()) return probeHosted(node, assignment, timeout);

@@ -7,6 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.model.Deadline;
+import io.lynse.net.ExponentialBackoff;
 import io.lynse.net.Retries;
 
 import org.jspecify.annotations.Nullable;
@@ -39,10 +40,11 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private static final Duration BACKOFF_MAX = Duration.ofMillis(100);
 
     /**
-     * The first backoff after all owners have failed. It doubles up to {@link #BACKOFF_MAX}. It
-     * starts small because an election is short and may be delaying a promotion.
+     * The backoff after all owners have failed. It starts small because an election is short and
+     * may be delaying a promotion.
      */
-    private static final Duration BACKOFF_INITIAL = Duration.ofMillis(20);
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofMillis(20), BACKOFF_MAX);
 
     /**
      * After each cache write, sleep this many times its duration, so that writing takes at most a
@@ -247,7 +249,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private <T> T callAnyOwner(Deadline deadline, Attempt<T> attempt) {
         Deadline quorumWait = Deadline.after(QUORUM_WAIT);
         Deadline electionWait = Deadline.after(ELECTION_WAIT);
-        Duration backoff = BACKOFF_INITIAL;
+        Duration backoff = BACKOFF.min();
         boolean unknown = false;
         LynseError last = null;
         while (true) {
@@ -275,10 +277,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                 throw noQuorumException(last, unknown);
             }
             Retries.backOff(last instanceof LynseError.Overloaded ? BACKOFF_MAX : backoff);
-            backoff =
-                    backoff.compareTo(BACKOFF_MAX.dividedBy(2)) > 0
-                            ? BACKOFF_MAX
-                            : backoff.multipliedBy(2);
+            backoff = BACKOFF.next(backoff);
         }
     }
 

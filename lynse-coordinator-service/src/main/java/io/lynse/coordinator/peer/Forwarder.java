@@ -4,6 +4,7 @@ import io.lynse.coordinator.shardclient.TlsFailure;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.net.HttpClients;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -50,11 +51,7 @@ public final class Forwarder {
         // closed, it would be unknown whether the request was sent. Forwarded requests are rare, so
         // the cost is acceptable.
         try (HttpClient client =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_TIMEOUT)
-                        .sslContext(sslContext)
-                        .build()) {
+                HttpClients.builder(sslContext).connectTimeout(CONNECT_TIMEOUT).build()) {
             HttpResponse<byte[]> response =
                     client.send(out.build(), HttpResponse.BodyHandlers.ofByteArray());
             return response.headers()

@@ -3,6 +3,7 @@ package io.lynse.coordinator.peer;
 import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.maintenance.retention.SettingsReport;
+import io.lynse.net.HttpClients;
 import io.lynse.tls.CertificateRejection;
 import io.lynse.tls.Tls;
 
@@ -57,12 +58,7 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
         this.self = self;
         this.status = status;
         this.keys = keys;
-        this.client =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_TIMEOUT)
-                        .sslContext(tls.context())
-                        .build();
+        this.client = HttpClients.builder(tls.context()).connectTimeout(CONNECT_TIMEOUT).build();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseImage;
+import io.lynse.net.HttpClients;
 import io.lynse.tls.Tls;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -35,12 +36,7 @@ public final class PeerVersions implements AutoCloseable {
     private Map<LeaseImage.Holder, CompletableFuture<Optional<String>>> requests = Map.of();
 
     public PeerVersions(Tls tls) {
-        client =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(TIMEOUT)
-                        .sslContext(tls.context())
-                        .build();
+        client = HttpClients.builder(tls.context()).connectTimeout(TIMEOUT).build();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.net.ExponentialBackoff;
 
 import java.time.Duration;
 
@@ -14,9 +15,10 @@ final class Backoff {
 
     static final Duration MAX_DELAY = Duration.ofMillis(100);
 
-    private static final Duration MIN_DELAY = Duration.ofMillis(10);
+    private static final ExponentialBackoff AFTER_NOT_PRIMARY =
+            new ExponentialBackoff(Duration.ofMillis(10), MAX_DELAY);
 
-    private Duration next = MIN_DELAY;
+    private Duration delay = Duration.ZERO;
     private Epoch lastEpoch = Epoch.NONE;
 
     /**
@@ -25,11 +27,10 @@ final class Backoff {
      * @param failure the error of the last attempt, which was made in {@code epoch}
      */
     Duration nextDelay(LynseError failure, Epoch epoch) {
-        if (!epoch.equals(lastEpoch)) next = MIN_DELAY; // the primary has changed
+        if (!epoch.equals(lastEpoch)) delay = Duration.ZERO; // the primary has changed
         lastEpoch = epoch;
         if (!(failure instanceof LynseError.NotPrimary)) return MAX_DELAY;
-        Duration delay = next;
-        next = delay.compareTo(MAX_DELAY.dividedBy(2)) > 0 ? MAX_DELAY : delay.multipliedBy(2);
+        delay = AFTER_NOT_PRIMARY.next(delay);
         return delay;
     }
 }

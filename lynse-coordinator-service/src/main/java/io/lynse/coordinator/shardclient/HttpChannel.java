@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
+import io.lynse.net.HttpClients;
 import io.lynse.tls.Tls;
 import io.lynse.wire.GrpcWeb;
 
@@ -34,10 +35,8 @@ final class HttpChannel extends Channel {
 
         static Resources create(@Nullable String apiKey, Tls tls) {
             var client =
-                    HttpClient.newBuilder()
-                            .version(HttpClient.Version.HTTP_1_1)
+                    HttpClients.builder(tls.context())
                             .connectTimeout(CONNECT_TIMEOUT)
-                            .sslContext(tls.context())
                             // Request bodies block on this executor.
                             .executor(Executors.newVirtualThreadPerTaskExecutor())
                             .build();

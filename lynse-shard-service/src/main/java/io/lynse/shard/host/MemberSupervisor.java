@@ -1,6 +1,7 @@
 package io.lynse.shard.host;
 
 import io.lynse.model.Deadline;
+import io.lynse.net.ExponentialBackoff;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,8 +22,8 @@ final class MemberSupervisor {
 
     private static final Logger log = LoggerFactory.getLogger(MemberSupervisor.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
-    private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** Leaves time for coordinators to learn of a failure by probing the member. */
     private static final Duration FAILURE_GRACE_PERIOD = Duration.ofSeconds(5);
@@ -57,14 +58,6 @@ final class MemberSupervisor {
                         .daemon(false)
                         .name("lynse-supervise-" + name)
                         .unstarted(this::run);
-    }
-
-    /**
-     * Returns the delay before the next attempt, after the given number of consecutive failures.
-     */
-    static Duration backoff(int failures) {
-        Duration delay = BACKOFF_MIN.multipliedBy(1L << Math.clamp(failures - 1, 0, 16));
-        return delay.compareTo(BACKOFF_MAX) < 0 ? delay : BACKOFF_MAX;
     }
 
     String name() {
@@ -106,10 +99,10 @@ final class MemberSupervisor {
         try {
             int failures = 0;
             do {
-                Deadline stable = Deadline.after(BACKOFF_MAX);
+                Deadline stable = Deadline.after(BACKOFF.max());
                 openAndServe();
                 failures = stable.passed() ? 1 : failures + 1;
-            } while (!await(closeRequested, backoff(failures)));
+            } while (!await(closeRequested, BACKOFF.afterFailures(failures)));
             if (deleteRequested) deleteFiles();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -169,7 +162,7 @@ final class MemberSupervisor {
                         .addKeyValue("reason", failure.toString())
                         .log("cannot delete the files of a removed member; retrying");
             }
-        } while (!await(hostStopping, backoff(failures)));
+        } while (!await(hostStopping, BACKOFF.afterFailures(failures)));
     }
 
     private static boolean await(CountDownLatch signal, Duration timeout)

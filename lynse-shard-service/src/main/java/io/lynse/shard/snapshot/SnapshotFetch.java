@@ -2,6 +2,7 @@ package io.lynse.shard.snapshot;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.net.ExponentialBackoff;
 import io.lynse.storage.snapshot.CorruptSnapshotException;
 import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
 import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
@@ -28,8 +29,8 @@ public final class SnapshotFetch {
     public static final long BYTES_PER_CALL_MAX = 64L << 20;
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotFetch.class);
-    private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(15);
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofMillis(500), Duration.ofSeconds(15));
 
     private final SnapshotReceiver receiver;
     private final RemoteSnapshotSource source;
@@ -56,7 +57,7 @@ public final class SnapshotFetch {
      */
     @Nullable SnapshotContents run() throws InterruptedException {
         boolean forceNew = false;
-        Duration backoff = BACKOFF_MIN;
+        Duration backoff = BACKOFF.min();
         long previousBytes = 0;
         while (!cancelled) {
             try {
@@ -86,7 +87,7 @@ public final class SnapshotFetch {
             verifying = false;
             boolean progressed = receiver.bytesDone() > previousBytes;
             previousBytes = receiver.bytesDone();
-            backoff = progressed ? BACKOFF_MIN : min(backoff.multipliedBy(2), BACKOFF_MAX);
+            backoff = progressed ? BACKOFF.min() : BACKOFF.next(backoff);
             log.atWarn()
                     .addKeyValue("bytes_done", previousBytes)
                     .addKeyValue("bytes_total", receiver.bytesTotal())
@@ -186,10 +187,6 @@ public final class SnapshotFetch {
                 receiver.bytesDone(),
                 receiver.bytesTotal(),
                 lastError);
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
     }
 
     private synchronized void sleepUnlessCancelled(Duration time) throws InterruptedException {

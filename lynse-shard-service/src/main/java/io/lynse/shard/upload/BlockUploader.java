@@ -7,6 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.net.ExponentialBackoff;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -53,7 +54,8 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class BlockUploader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BlockUploader.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(15);
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(POLL_INTERVAL, Duration.ofSeconds(15));
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Engine engine;
@@ -266,10 +268,7 @@ public final class BlockUploader implements AutoCloseable {
                     .setCause(expected ? null : failure)
                     .log("log block upload failed; retrying in the background");
         }
-        long doubled = backoff.multipliedBy(2).toMillis();
-        backoff =
-                Duration.ofMillis(
-                        Math.clamp(doubled, POLL_INTERVAL.toMillis(), BACKOFF_MAX.toMillis()));
+        backoff = BACKOFF.next(backoff);
         return backoff;
     }
 

@@ -2,6 +2,7 @@ package io.lynse.shard.upload;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.net.ExponentialBackoff;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,8 @@ import java.time.Instant;
  * no clock and does no I/O. Not thread-safe.
  */
 final class UploadSchedule {
-    private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
     private final Duration interval;
     private @Nullable Lsn covered; // Null until a restore point is known.
@@ -79,9 +80,7 @@ final class UploadSchedule {
     }
 
     void onFailure(String error, long nowNanos) {
-        long doubled = backoff.multipliedBy(2).toNanos();
-        backoff =
-                Duration.ofNanos(Math.clamp(doubled, BACKOFF_MIN.toNanos(), BACKOFF_MAX.toNanos()));
+        backoff = BACKOFF.next(backoff);
         notBeforeNanos = nowNanos + backoff.toNanos();
         lastError = error;
     }

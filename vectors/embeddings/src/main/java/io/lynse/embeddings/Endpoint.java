@@ -4,6 +4,8 @@ import io.lynse.config.settings.EmbeddingSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.net.ExponentialBackoff;
+import io.lynse.net.HttpClients;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -38,8 +40,8 @@ final class Endpoint implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 4;
     private static final int WAITING_MAX = 256;
     private static final long RESPONSE_BYTES_PER_TEXT = 256 << 10;
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
+    static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     /** The endpoint has refused a batch as invalid or too large. */
@@ -56,13 +58,8 @@ final class Endpoint implements AutoCloseable {
     private final MeterRegistry registry;
     private final URI uri;
     private final Semaphore permits;
-    // Some model servers drop the body of a request that offers an upgrade to HTTP/2.
     private final HttpClient client =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .followRedirects(HttpClient.Redirect.NEVER)
-                    .connectTimeout(Duration.ofSeconds(10))
-                    .build();
+            HttpClients.builder().connectTimeout(Duration.ofSeconds(10)).build();
 
     Endpoint(EmbeddingSettings settings, MeterRegistry registry) {
         this.settings = settings;
@@ -103,7 +100,7 @@ final class Endpoint implements AutoCloseable {
             throws InterruptedException, RefusedBatchException {
         int failedAttempts = 0;
         for (int attempt = 1; ; attempt++) {
-            Duration backoff = backoff(attempt);
+            Duration backoff = BACKOFF.afterFailures(attempt);
             LynseException failure;
             try {
                 HttpResponse<byte[]> response = send(texts, deadline);
@@ -135,11 +132,6 @@ final class Endpoint implements AutoCloseable {
                     || backoff.toMillis() >= deadline.remainingMillis()
                     || !pause(backoff, deadline)) throw failure;
         }
-    }
-
-    static Duration backoff(int attempt) {
-        Duration doubled = FIRST_BACKOFF.multipliedBy(1L << Math.min(attempt - 1, 20));
-        return doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
     }
 
     /** Returns false as soon as the request is cancelled. */

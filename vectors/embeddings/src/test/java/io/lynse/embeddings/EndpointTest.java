@@ -12,7 +12,7 @@ class EndpointTest {
     @ParameterizedTest
     @CsvSource({"1, 100", "3, 400", "7, 5000", "1000, 5000"})
     void theBackoffDoublesUpToALimit(int attempt, long millis) {
-        assertThat(Endpoint.backoff(attempt)).hasMillis(millis);
+        assertThat(Endpoint.BACKOFF.afterFailures(attempt)).hasMillis(millis);
     }
 
     @ParameterizedTest
