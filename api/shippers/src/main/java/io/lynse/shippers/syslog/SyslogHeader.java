@@ -2,15 +2,14 @@ package io.lynse.shippers.syslog;
 
 import io.lynse.events.extract.EpochTimes;
 import io.lynse.events.extract.LineParser;
+import io.lynse.events.extract.Rfc5424Header;
+import io.lynse.events.extract.SyslogPriority;
 import io.lynse.events.model.LogEvent;
-import io.lynse.query.format.SyslogFormat;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -24,13 +23,12 @@ final class SyslogHeader {
     static final String APP_NAME = "appname";
     static final String SEVERITY_NAME = "severity_name";
 
-    private static final SyslogFormat FORMAT = new SyslogFormat();
     private static final String HOST_NAME = "[\\p{L}\\d:][\\p{L}\\d_.:@/-]{0,254}+(?<!:)";
 
     /** Some senders also put an octet count in a datagram. */
     private static final Pattern COUNT = Pattern.compile("\\uFEFF?+(?:\\d++ (?=<\\d{1,3}>))?+");
 
-    private static final Pattern PRIORITY = Pattern.compile("<\\d{1,3}> *+\\uFEFF?+");
+    private static final Pattern AFTER_PRIORITY = Pattern.compile(" *+\\uFEFF?+");
 
     /** Excludes a message without a header such as {@code 1 file was not found here}. */
     private static final Pattern VERSION_1 = Pattern.compile("1 (?=- |\\d{4}-\\d\\d-\\d\\d[Tt])");
@@ -78,16 +76,10 @@ final class SyslogHeader {
         this.text = text;
         this.parser = parser;
         skip(COUNT);
-        var standard = new HashMap<String, Object>();
-        FORMAT.read(message(), standard::put);
-        boolean hasPriority = skip(PRIORITY) != null;
-        for (String name : List.of("facility_name", "severity", SEVERITY_NAME))
-            put(name, standard.get(name));
-        if (hasPriority && standard.containsKey("version") && peek(VERSION_1) != null) {
-            readRfc5424(standard);
-        } else {
-            readRfc3164(hasPriority);
-        }
+        boolean hasPriority = readPriority();
+        if (hasPriority && readRfc5424()) return;
+        if (hasPriority) skip(AFTER_PRIORITY);
+        readRfc3164(hasPriority);
     }
 
     /** Returns the fields, whose values are strings and longs. */
@@ -105,13 +97,30 @@ final class SyslogHeader {
         return text.substring(position);
     }
 
-    private void readRfc5424(Map<String, Object> standard) {
-        if (standard.get("timestamp") instanceof String time) parseTime(time);
-        put(LogEvent.HOST, standard.get("hostname"));
-        for (String name : List.of(APP_NAME, "procid", "msgid")) put(name, standard.get(name));
-        if (standard.get("structured_data") instanceof String data)
-            fields.putAll(StructuredData.parse(data));
-        position = text.length() - standard.getOrDefault("message", "").toString().length();
+    /** Returns whether a header can follow. An indented priority sets only its fields. */
+    private boolean readPriority() {
+        SyslogPriority priority = SyslogPriority.parse(message().stripLeading());
+        if (priority == null) return false;
+        put("facility_name", priority.facilityName());
+        put("severity", (long) priority.severity());
+        put(SEVERITY_NAME, priority.severityName());
+        if (text.charAt(position) != '<') return false;
+        position += priority.length();
+        return true;
+    }
+
+    private boolean readRfc5424() {
+        Rfc5424Header header = peek(VERSION_1) == null ? null : Rfc5424Header.parse(text, position);
+        if (header == null) return false;
+        if (header.timestamp() != null) parseTime(header.timestamp());
+        put(LogEvent.HOST, header.hostname());
+        put(APP_NAME, header.appName());
+        put("procid", header.procId());
+        put("msgid", header.msgId());
+        if (header.structuredData() != null)
+            fields.putAll(StructuredData.parse(header.structuredData()));
+        position = header.end();
+        return true;
     }
 
     private void readRfc3164(boolean hasPriority) {
