@@ -3,8 +3,6 @@ package io.lynse.text;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,22 +14,8 @@ public final class Quantities {
 
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?) ?(?:([kmgt])(?:i?b)?|b)?");
-    private static final Pattern DURATION_PART =
-            Pattern.compile("\\G(\\d{1,9}(?:\\.\\d{1,9})?)(ms|[smhdw])");
-    private static final Map<String, Long> UNIT_MILLIS =
-            Map.of(
-                    "ms",
-                    1L,
-                    "s",
-                    1_000L,
-                    "m",
-                    60_000L,
-                    "h",
-                    3_600_000L,
-                    "d",
-                    86_400_000L,
-                    "w",
-                    604_800_000L);
+    private static final DurationSyntax DURATION =
+            new DurationSyntax("\\d{1,9}(?:\\.\\d{1,9})?", "ms|[smhdw]");
 
     private Quantities() {}
 
@@ -50,19 +34,17 @@ public final class Quantities {
 
     /** Parses a duration such as {@code 30d} or {@code 1h30m}. */
     public static Duration duration(String text) {
-        Matcher part = DURATION_PART.matcher(text);
-        Duration total = Duration.ZERO;
-        int end = 0;
-        while (part.find()) {
-            long unit = Objects.requireNonNull(UNIT_MILLIS.get(part.group(2)));
-            total = total.plusMillis(Math.round(Double.parseDouble(part.group(1)) * unit));
-            end = part.end();
-        }
-        if (end < text.length() || !total.isPositive()) {
+        Duration total =
+                DURATION.sum(text, Duration.ZERO, (sum, part) -> sum.plusMillis(millis(part)));
+        if (total == null || !total.isPositive()) {
             throw invalid(
                     text, "a positive duration with a unit (ms, s, m, h, d or w), such as 30d");
         }
         return total;
+    }
+
+    private static long millis(DurationSyntax.Part part) {
+        return Math.round(Double.parseDouble(part.number()) * part.unit().toMillis());
     }
 
     /** Parses a size above zero. */

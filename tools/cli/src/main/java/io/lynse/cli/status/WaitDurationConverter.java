@@ -1,5 +1,7 @@
 package io.lynse.cli.status;
 
+import io.lynse.text.DurationSyntax;
+
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -18,12 +20,7 @@ final class WaitDurationConverter implements ITypeConverter<Duration> {
         if (!parts.matches()) {
             throw new TypeConversionException("expected a duration such as 30s, 5m or 1h");
         }
-        long amount = Long.parseLong(parts.group(1));
-        return switch (parts.group(2)) {
-            case "ms" -> Duration.ofMillis(amount);
-            case "m" -> Duration.ofMinutes(amount);
-            case "h" -> Duration.ofHours(amount);
-            default -> Duration.ofSeconds(amount);
-        };
+        String unit = parts.group(2).isEmpty() ? "s" : parts.group(2);
+        return DurationSyntax.unit(unit).multipliedBy(Long.parseLong(parts.group(1)));
     }
 }

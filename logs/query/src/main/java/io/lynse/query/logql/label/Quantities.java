@@ -1,9 +1,10 @@
 package io.lynse.query.logql.label;
 
+import io.lynse.text.DurationSyntax;
+
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,11 +14,12 @@ import java.util.regex.Pattern;
  */
 public final class Quantities {
     private static final int CHARS_MAX = 400;
-    private static final String DECIMAL = "(\\d++\\.?+\\d*+|\\.\\d++)";
+    private static final String DECIMAL = "(?:\\d++\\.?+\\d*+|\\.\\d++)";
     private static final Pattern NUMBER =
             Pattern.compile("[+-]?" + DECIMAL + "(?:[eE][+-]?\\d++)?");
-    private static final Pattern DURATION_PART = Pattern.compile(DECIMAL + "([nuµμm]?s|[mhdwy])");
-    private static final Pattern SIZE = Pattern.compile(DECIMAL + " *+(?:([kmgtpe])(i)?)?b?");
+    private static final DurationSyntax DURATION = new DurationSyntax(DECIMAL, "[nuµμm]?s|[mhdwy]");
+    private static final Pattern SIZE =
+            Pattern.compile("(" + DECIMAL + ") *+(?:([kmgtpe])(i)?)?b?");
 
     private Quantities() {}
 
@@ -34,32 +36,12 @@ public final class Quantities {
     /** Converts a duration of at most 292 years. */
     public static @Nullable Long nanos(String text) {
         if (text.equals("0")) return 0L;
-        int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
-        if (at == text.length() || text.length() > CHARS_MAX) return null;
-        BigDecimal sum = BigDecimal.ZERO;
-        for (Matcher part = DURATION_PART.matcher(text); at < text.length(); at = part.end()) {
-            if (!part.region(at, text.length()).lookingAt()) return null;
-            sum =
-                    sum.add(
-                            new BigDecimal(part.group(1))
-                                    .multiply(BigDecimal.valueOf(unit(part.group(2)).toNanos())));
-        }
-        if (sum.toBigInteger().bitLength() >= Long.SIZE) return null;
-        return text.startsWith("-") ? -sum.longValue() : sum.longValue();
-    }
-
-    private static Duration unit(String name) {
-        return switch (name) {
-            case "ns" -> Duration.ofNanos(1);
-            case "ms" -> Duration.ofMillis(1);
-            case "s" -> Duration.ofSeconds(1);
-            case "m" -> Duration.ofMinutes(1);
-            case "h" -> Duration.ofHours(1);
-            case "d" -> Duration.ofDays(1);
-            case "w" -> Duration.ofDays(7);
-            case "y" -> Duration.ofDays(365);
-            default -> Duration.ofNanos(1_000);
-        };
+        if (text.length() > CHARS_MAX) return null;
+        String unsigned = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
+        BigDecimal nanos =
+                DURATION.sum(unsigned, BigDecimal.ZERO, (sum, part) -> sum.add(part.nanos()));
+        if (nanos == null || nanos.toBigInteger().bitLength() >= Long.SIZE) return null;
+        return text.startsWith("-") ? -nanos.longValue() : nanos.longValue();
     }
 
     /** Converts a size such as {@code 1.5 KiB} to whole bytes. */
