@@ -4,6 +4,8 @@ import static org.springframework.web.bind.annotation.RequestMethod.GET;
 import static org.springframework.web.bind.annotation.RequestMethod.POST;
 
 import io.lynse.events.model.PushedLabels;
+import io.lynse.events.query.QueryArgument;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -52,10 +54,11 @@ final class LabelHandlers {
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
     void labels(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        String commands =
-                "stats count(host) as host, count(source) as source, count(sourcetype) as"
-                        + " sourcetype by "
-                        + PushedLabels.LABELS;
+        QueryBuilder commands =
+                QueryBuilder.command(
+                        "stats count(host) as host, count(source) as source, count(sourcetype) as"
+                                + " sourcetype by ?",
+                        QueryArgument.field(PushedLabels.LABELS));
         var names = new TreeSet<String>();
         for (Map<String, Object> row : aggregate(request, selector(request), List.of(), commands)) {
             names.addAll(List.of("index", "detected_level"));
@@ -130,22 +133,23 @@ final class LabelHandlers {
     }
 
     private List<Map<String, Object>> distinct(LokiRequest request, String selector, String label) {
+        LokiQueries.validateLabel(label);
         return aggregate(
                 request,
                 selector,
                 List.of(label),
-                "stats count as __count__ by " + LokiQueries.quote(label));
+                QueryBuilder.command("stats count as __count__ by ?", QueryArgument.field(label)));
     }
 
     private List<Map<String, Object>> aggregate(
-            LokiRequest request, String selector, List<String> labels, String commands) {
+            LokiRequest request, String selector, List<String> labels, QueryBuilder commands) {
         List<Map<String, Object>> rows =
                 queries.aggregate(
                         request,
                         request.range(DEFAULT_SINCE),
                         selector,
                         labels,
-                        commands + " | head " + (RESULTS_MAX + 1));
+                        commands.pipe("head ?", QueryArgument.number(RESULTS_MAX + 1)));
         checkSize(rows);
         return rows;
     }

@@ -1,5 +1,6 @@
 package io.lynse.loki;
 
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.logs.RowBuffer;
 import io.lynse.model.Deadline;
@@ -91,7 +92,7 @@ final class LokiQueries {
             LokiRequest.Range range,
             String query,
             List<String> labels,
-            String commands) {
+            QueryBuilder commands) {
         var rows = new RowBuffer(request.memory(), "Narrow the selector or the time range.");
         gate.runQueued(
                 deadline ->
@@ -134,11 +135,10 @@ final class LokiQueries {
         return labels;
     }
 
-    /** Returns a label's name as a field name of a native command. */
-    static String quote(String label) {
+    /** Rejects a name that cannot be the name of a label. */
+    static void validateLabel(String label) {
         if (!label.matches("[A-Za-z_]\\w*"))
             throw LokiRequest.invalid("label name", label, "letters, digits and underscores");
-        return "'" + label + "'";
     }
 
     static long heapBytes(LogEntry entry) {

@@ -5,6 +5,8 @@ import static org.springframework.web.bind.annotation.RequestMethod.POST;
 
 import static java.util.Objects.requireNonNull;
 
+import io.lynse.events.query.QueryArgument;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -43,8 +45,11 @@ final class PatternHandler {
             traits = {Trait.SCOPED, Trait.COUNTS_AS_LOG_QUERY})
     void patterns(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        String command =
-                "patterns max_templates=%s span=%ss".formatted(PATTERNS_MAX, request.stepSeconds());
+        QueryBuilder command =
+                QueryBuilder.command(
+                        "patterns max_templates=? span=?",
+                        QueryArgument.number(PATTERNS_MAX),
+                        QueryArgument.seconds(request.stepSeconds()));
         var samplesByPattern = new LinkedHashMap<String, SortedMap<Long, Long>>();
         for (Map<String, Object> row :
                 queries.aggregate(request, request.range(), request.query(), List.of(), command)) {

@@ -1,8 +1,14 @@
 package io.lynse.loki;
 
+import static io.lynse.events.query.QueryArgument.field;
+import static io.lynse.events.query.QueryArgument.fields;
+import static io.lynse.events.query.QueryArgument.seconds;
+
 import static org.springframework.web.bind.annotation.RequestMethod.GET;
 import static org.springframework.web.bind.annotation.RequestMethod.POST;
 
+import io.lynse.events.query.QueryArgument;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -26,12 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Reports the number and the size of the entries that match a selector. */
 @RestController
 final class VolumeHandlers {
-    private static final String SUM_BYTES = "sum(%1$s) as %1$s".formatted(LogQl.BYTES);
+    private static final QueryArgument BYTES = field(LogQl.BYTES);
     private static final String BUCKET = "__bucket__";
 
     /** The bytes of one label set, by the end of each step in nanoseconds. */
@@ -59,9 +64,15 @@ final class VolumeHandlers {
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
     void stats(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        String commands =
-                "stats count as entries, %s by %s | stats count as streams, sum(entries) as entries, sum(%s) as bytes"
-                        .formatted(SUM_BYTES, LogQl.STREAM, LogQl.BYTES);
+        QueryBuilder commands =
+                QueryBuilder.command(
+                                "stats count as entries, sum(?) as ? by ?",
+                                BYTES,
+                                BYTES,
+                                field(LogQl.STREAM))
+                        .pipe(
+                                "stats count as streams, sum(entries) as entries, sum(?) as bytes",
+                                BYTES);
         Map<String, Object> totals =
                 queries.aggregate(
                                 request,
@@ -160,15 +171,13 @@ final class VolumeHandlers {
                 .toList();
     }
 
-    private static String commands(List<String> keys, long stepSeconds) {
-        String stats =
-                "stats "
-                        + SUM_BYTES
-                        + " by "
-                        + keys.stream().map(LokiQueries::quote).collect(Collectors.joining(", "));
-        return stepSeconds == 0
-                ? stats
-                : "bin _time span=%ss as %s | %s, %s".formatted(stepSeconds, BUCKET, stats, BUCKET);
+    private static QueryBuilder commands(List<String> keys, long stepSeconds) {
+        keys.forEach(LokiQueries::validateLabel);
+        QueryBuilder stats =
+                QueryBuilder.command("stats sum(?) as ? by ?", BYTES, BYTES, fields(keys));
+        if (stepSeconds == 0) return stats;
+        return QueryBuilder.command("bin _time span=? as ?", seconds(stepSeconds), field(BUCKET))
+                .pipe(stats.clause(", ?", field(BUCKET)));
     }
 
     private static long stepEndNanos(

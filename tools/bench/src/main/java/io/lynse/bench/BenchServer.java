@@ -1,5 +1,7 @@
 package io.lynse.bench;
 
+import io.lynse.events.query.QueryBuilder;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -114,7 +116,9 @@ final class BenchServer implements LogServer, AutoCloseable {
 
     @Override
     public long countEvents(int load) throws IOException {
-        return query("from " + stream(load) + " | stats count").at("/rows/0/0").asLong(-1);
+        return query(QueryBuilder.from(stream(load)).pipe("stats count").text())
+                .at("/rows/0/0")
+                .asLong(-1);
     }
 
     private static String stream(int load) {

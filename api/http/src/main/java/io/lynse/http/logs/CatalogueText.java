@@ -3,15 +3,10 @@ package io.lynse.http.logs;
 import java.math.BigDecimal;
 import java.time.Duration;
 
-/** Formats names for generated queries, and durations for responses. */
+/** Formats durations for responses. */
 final class CatalogueText {
 
     private CatalogueText() {}
-
-    /** Returns a string literal of the query language, in which no character is syntax. */
-    static String quoted(String name) {
-        return '"' + name.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-    }
 
     /** Formats a duration as Go does, such as {@code 168h0m0s}, so that Go clients can parse it. */
     static String goDuration(Duration duration) {

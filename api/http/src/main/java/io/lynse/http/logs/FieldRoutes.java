@@ -2,6 +2,8 @@ package io.lynse.http.logs;
 
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.query.QueryArgument;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.memory.RequestMemory;
@@ -105,18 +107,16 @@ final class FieldRoutes {
             throws IOException {
         long limit = LogParameters.of(request).integer("limit", VALUES_DEFAULT, 1, VALUES_MAX);
         String column = TOP_COLUMNS.contains(name) ? "value" : name;
-        String field = CatalogueText.quoted(column);
-        String source =
-                column.equals(name) ? "from *" : "from * | rename " + name + " as " + column;
-        LogQuery top = LogQuery.of(source + " | top " + limit + " " + field);
+        QueryArgument field = QueryArgument.field(column);
+        QueryBuilder source = QueryBuilder.from("*");
+        if (!column.equals(name))
+            source = source.pipe("rename ? as ?", QueryArgument.field(name), field);
+        LogQuery top =
+                LogQuery.of(source.pipe("top ? ?", QueryArgument.number(limit), field).text());
         LogQuery totals =
                 LogQuery.of(
-                        source
-                                + " | stats count("
-                                + field
-                                + ") as total, dc("
-                                + field
-                                + ") as unique");
+                        source.pipe("stats count(?) as total, dc(?) as unique", field, field)
+                                .text());
         var buffer = new RowBuffer(BodyFilter.memory(request), "Lower the limit.");
         // The first row has the totals, and the other rows have the values.
         gate.run(

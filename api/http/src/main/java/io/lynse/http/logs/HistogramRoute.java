@@ -1,6 +1,8 @@
 package io.lynse.http.logs;
 
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.query.QueryArgument;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.query.api.LogQueries;
@@ -54,17 +56,15 @@ final class HistogramRoute {
         if (groupBy.equals(LogEvent.TIME) || groupBy.equals(COUNT)) {
             throw LogErrors.validation("group_by cannot be " + groupBy);
         }
-        String text =
-                "from "
-                        + CatalogueText.quoted(parameters.text("index", "*"))
-                        + " | timechart span="
-                        + buckets.interval().toSeconds()
-                        + "s aligntime="
-                        + CatalogueText.quoted(buckets.start().toString())
-                        + " count as "
-                        + COUNT
-                        + (groupBy.isEmpty() ? "" : " by " + CatalogueText.quoted(groupBy));
-        var query = new LogQuery(text, from, to, false);
+        QueryBuilder chart =
+                QueryBuilder.from(parameters.text("index", "*"))
+                        .pipe(
+                                "timechart span=? aligntime=? count as ?",
+                                QueryArgument.seconds(buckets.interval().toSeconds()),
+                                QueryArgument.string(buckets.start().toString()),
+                                QueryArgument.field(COUNT));
+        if (!groupBy.isEmpty()) chart = chart.clause("by ?", QueryArgument.field(groupBy));
+        var query = new LogQuery(chart.text(), from, to, false);
         var buffer =
                 new RowBuffer(
                         BodyFilter.memory(request),

@@ -1,6 +1,7 @@
 package io.lynse.query.command;
 
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.query.QueryArgument;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.Multivalues;
@@ -130,7 +131,7 @@ final class Return {
         }
 
         private static String quote(String text) {
-            return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+            return QueryArgument.string(text).text();
         }
     }
 }

@@ -1,6 +1,11 @@
 package io.lynse.query.logql;
 
+import static io.lynse.events.query.QueryArgument.number;
+import static io.lynse.events.query.QueryArgument.string;
+
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.query.QueryArgument;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
@@ -87,17 +92,19 @@ public final class LogQl {
             Direction direction,
             Consumer<LogEntry> sink,
             Deadline deadline) {
-        String text =
-                origin("entries", query)
-                        + (direction == Direction.BACKWARD ? " | reverse" : "")
-                        + " | head "
-                        + limit;
-        return run(text, fromNanos, toNanos, row -> sink.accept(LogEntry.of(row)), deadline);
+        QueryBuilder entries = entriesOf(query);
+        if (direction == Direction.BACKWARD) entries = entries.pipe("reverse");
+        return run(
+                entries.pipe("head ?", number(limit)),
+                fromNanos,
+                toNanos,
+                row -> sink.accept(LogEntry.of(row)),
+                deadline);
     }
 
     /** Starts a live log query. {@link LogEntry#of} converts its rows. */
     public TailSession tail(String query, int catchUpCount, long catchUpFromNanos) {
-        return queries.tail(origin("entries", query), catchUpCount, catchUpFromNanos);
+        return queries.tail(entriesOf(query).text(), catchUpCount, catchUpFromNanos);
     }
 
     public MetricResult instant(String query, long timeNanos, Deadline deadline) {
@@ -125,16 +132,15 @@ public final class LogQl {
 
     private MetricResult metric(
             String query, Steps steps, Map<Labels, Series> series, Deadline deadline) {
-        String text =
-                origin("metric", query)
-                        + " "
-                        + steps.startNanos()
-                        + " "
-                        + steps.endNanos()
-                        + " "
-                        + steps.stepNanos();
+        QueryBuilder points =
+                QueryBuilder.command(
+                        "logql metric ? ? ? ?",
+                        string(query),
+                        number(steps.startNanos()),
+                        number(steps.endNanos()),
+                        number(steps.stepNanos()));
         QueryOutcome outcome =
-                run(text, Long.MIN_VALUE, Long.MAX_VALUE, row -> addPoint(row, series), deadline);
+                run(points, Long.MIN_VALUE, Long.MAX_VALUE, row -> addPoint(row, series), deadline);
         return new MetricResult(List.copyOf(series.values()), outcome.scanned());
     }
 
@@ -151,17 +157,16 @@ public final class LogQl {
      *
      * @param labels the labels to set as fields, which are null if empty; also {@link #STREAM} and
      *     {@link #BYTES}
-     * @param commands trusted text, such as {@code stats count by host}
+     * @param commands such as {@code stats count by host}
      */
     public QueryOutcome aggregate(
             String query,
             List<String> labels,
-            String commands,
+            QueryBuilder commands,
             long fromNanos,
             long toNanos,
             RowSink sink,
             Deadline deadline) {
-        var text = new StringBuilder(origin("fields", query));
         for (String label : labels) {
             if (label.isEmpty() || !LabelColumns.spelling(label).equals(label)) {
                 throw new QueryException(
@@ -170,9 +175,11 @@ public final class LogQl {
                         "Use ASCII letters, digits and underscores, and do not start with a"
                                 + " digit.");
             }
-            text.append(' ').append(Labels.quote(label));
         }
-        return run(text + " | " + commands, fromNanos, toNanos, sink, deadline);
+        QueryBuilder events =
+                QueryBuilder.command(
+                        "logql fields ? ?", string(query), QueryArgument.strings(labels));
+        return run(events.pipe(commands), fromNanos, toNanos, sink, deadline);
     }
 
     /** Returns the labels in the column {@link #STREAM} of a row, in a new map. */
@@ -193,13 +200,17 @@ public final class LogQl {
         return Quantities.bytes(value) != null;
     }
 
-    private static String origin(String form, String query) {
-        return "| logql " + form + " " + Labels.quote(query);
+    private static QueryBuilder entriesOf(String query) {
+        return QueryBuilder.command("logql entries ?", string(query));
     }
 
     private QueryOutcome run(
-            String text, long fromNanos, long toNanos, RowSink sink, Deadline deadline) {
+            QueryBuilder query, long fromNanos, long toNanos, RowSink sink, Deadline deadline) {
         return queries.run(
-                new LogQuery(text, fromNanos, toNanos, false), 0, Long.MAX_VALUE, sink, deadline);
+                new LogQuery(query.text(), fromNanos, toNanos, false),
+                0,
+                Long.MAX_VALUE,
+                sink,
+                deadline);
     }
 }

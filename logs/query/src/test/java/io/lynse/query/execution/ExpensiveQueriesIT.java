@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lynse.error.LynseError;
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.query.QueryArgument;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 import io.lynse.model.QueryControl;
@@ -16,7 +17,6 @@ import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryThreads;
-import io.lynse.query.logql.label.Labels;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class ExpensiveQueriesIT {
     }
 
     private static String logQl(String pipeline) {
-        return "| logql entries " + Labels.quote("{index=\"main\"} " + pipeline);
+        return "| logql entries " + QueryArgument.string("{index=\"main\"} " + pipeline).text();
     }
 
     private void appendLine(String line) {

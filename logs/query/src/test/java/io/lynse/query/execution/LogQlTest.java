@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.query.QueryBuilder;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.RowSink;
@@ -417,7 +418,8 @@ class LogQlTest {
         LOGQL.aggregate(
                 "{code=\"7\"} | line_format `abc`",
                 List.of(LogQl.STREAM, LogQl.BYTES, "service_name"),
-                "stats sum(__bytes__) as bytes by __stream__, service_name, _raw",
+                QueryBuilder.command(
+                        "stats sum(__bytes__) as bytes by __stream__, service_name, _raw"),
                 0,
                 Long.MAX_VALUE,
                 rows::add,

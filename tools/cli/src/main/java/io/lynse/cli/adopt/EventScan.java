@@ -1,6 +1,7 @@
 package io.lynse.cli.adopt;
 
 import io.lynse.cli.client.LogRequestException;
+import io.lynse.events.query.QueryBuilder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,14 +75,10 @@ final class EventScan {
         endpoint.send(new EventScan(endpoint, stream, start, consumer)::queryUntilComplete);
     }
 
-    /** Returns the query that selects all events of a stream. */
-    static String query(String stream) {
-        return "from \"" + stream + "\"";
-    }
-
     private JsonNode queryUntilComplete() {
         while (true) {
-            Map<String, Object> parameters = new HashMap<>(Map.of("q", query(stream)));
+            Map<String, Object> parameters =
+                    new HashMap<>(Map.of("q", QueryBuilder.from(stream).text()));
             if (position != null) parameters.put("from", position.toString());
             remainingToSkip = deliveredAtPosition;
             skippedHashes = 0;

@@ -2,6 +2,7 @@ package io.lynse.cli.adopt;
 
 import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.ingest.BatchSender;
+import io.lynse.events.query.QueryBuilder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ final class StreamCopy {
     }
 
     void run() {
-        Map<String, ?> count = Map.of("q", EventScan.query(stream) + " | stats count");
+        Map<String, ?> count = Map.of("q", QueryBuilder.from(stream).pipe("stats count").text());
         long total =
                 source.json(() -> source.client().callForBytes("/api/v1/query", count))
                         .at("/data/rows/0/0")

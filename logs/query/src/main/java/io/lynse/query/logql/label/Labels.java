@@ -1,5 +1,6 @@
 package io.lynse.query.logql.label;
 
+import io.lynse.events.query.QueryArgument;
 import io.lynse.query.budget.QueryWork;
 
 import java.util.Map;
@@ -22,14 +23,11 @@ public record Labels(String text) implements Comparable<Labels> {
                             QueryWork.count(QueryWork.ITEM_STEPS + value.length());
                             QueryWork.requireRoom(4L * (text.length() + value.length()));
                             if (text.length() > 1) text.append(", ");
-                            text.append(name).append('=').append(quote(value));
+                            text.append(name)
+                                    .append('=')
+                                    .append(QueryArgument.string(value).text());
                         });
         return new Labels(text.append('}').toString());
-    }
-
-    /** Returns a string literal, which LogQL and the native query language read alike. */
-    public static String quote(String value) {
-        return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     /** Returns the labels in a new map. */
