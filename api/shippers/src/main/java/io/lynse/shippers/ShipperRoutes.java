@@ -1,5 +1,8 @@
 package io.lynse.shippers;
 
+import org.springframework.context.annotation.Import;
+import io.lynse.http.route.Routes;
+import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.http.app.ClusterIdentity;
@@ -24,8 +27,12 @@ import org.springframework.util.function.SingletonSupplier;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Registers the routes of the shipper protocols. */
+/**
+ * Registers the routes of the shipper protocols. The native routes are imported first, so that the
+ * vector backend is created before the log backend, and closed after it.
+ */
 @Configuration(proxyBeanMethods = false)
+@Import({Routes.class, IngestRoutes.class})
 public class ShipperRoutes {
 
     @Bean
