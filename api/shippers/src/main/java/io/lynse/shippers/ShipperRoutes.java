@@ -1,13 +1,12 @@
 package io.lynse.shippers;
 
-import org.springframework.context.annotation.Import;
-import io.lynse.http.route.Routes;
-import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.http.app.ClusterIdentity;
 import io.lynse.http.health.ListenerFailures;
+import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.ingest.IngestService;
+import io.lynse.http.route.Routes;
 import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.shippers.elasticsearch.ElasticsearchProtocol;
 import io.lynse.shippers.hec.HecProtocol;
@@ -21,6 +20,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 

@@ -120,8 +120,7 @@ public final class BodyFilter implements Filter {
         }
         Deadline deadline = Deadline.after(readTimeout);
         var received =
-                new BoundedRequest(
-                        request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
+                BodyBounds.wrap(request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
         if (!gzip) {
             chain.doFilter(received, response);
             return;
@@ -130,7 +129,7 @@ public final class BodyFilter implements Filter {
         // nothing.
         try (var decompressed = new GzipRequest(received, memory(request))) {
             chain.doFilter(
-                    new BoundedRequest(
+                    BodyBounds.wrap(
                             decompressed,
                             bytesMax,
                             deadline,
