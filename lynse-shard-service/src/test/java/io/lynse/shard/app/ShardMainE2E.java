@@ -163,6 +163,8 @@ class ShardMainE2E {
                                                         + port
                                                         + "\""));
         assertThat(process.output()).doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
+        String beforeFirstEvent = process.output().split("(?m)^[-0-9]+ [:.0-9]+ ", 2)[0];
+        assertThat(beforeFirstEvent).containsPattern("Console: +http://.*:" + port + "/console/");
     }
 
     private void assertStartupFails(LynseProcess process, String expectedText) {

@@ -19,27 +19,12 @@ final class ReadyLog implements ApplicationListener<ApplicationReadyEvent> {
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {
         Environment environment = event.getApplicationContext().getEnvironment();
+        int port = environment.getProperty("local.server.port", Integer.class, 0);
         log.atInfo()
                 .addKeyValue("host", environment.getProperty("server.address"))
-                .addKeyValue("port", environment.getProperty("local.server.port", Integer.class))
+                .addKeyValue("port", port)
                 .addKeyValue("heap_max_mb", MemoryPlan.ofThisProcess().heapBytes() >> 20)
-                .addKeyValue("console", consoleUrl(environment))
+                .addKeyValue("console", new ServerUrls(environment).console(port))
                 .log("server started");
-    }
-
-    /** Returns a URL that works in a browser on the server's own machine. */
-    static String consoleUrl(Environment environment) {
-        String address = environment.getProperty("server.address", "0.0.0.0");
-        String host =
-                switch (address) {
-                    case "0.0.0.0", "::", "[::]" -> "localhost";
-                    default ->
-                            address.contains(":") && !address.startsWith("[")
-                                    ? "[" + address + "]"
-                                    : address;
-                };
-        String scheme = environment.containsProperty("lynse.tls.certificate") ? "https" : "http";
-        return "%s://%s:%s/console/"
-                .formatted(scheme, host, environment.getProperty("local.server.port"));
     }
 }

@@ -2,6 +2,8 @@ package io.lynse.http.app;
 
 import io.lynse.config.SettingsException;
 import io.lynse.config.command.ServeOptions;
+import io.lynse.config.settings.LogFormat;
+import io.lynse.config.settings.LoggingSettings;
 import io.lynse.config.settings.TlsSettings;
 import io.lynse.http.auth.KeysFile;
 import io.lynse.tls.Tls;
@@ -55,6 +57,9 @@ public final class ServiceApplication {
         properties.putAll(overrides);
         SpringApplication application = HttpApi.application(main, properties);
         application.addListeners(new ReadyLog(), new KeyWarnings());
+        if (options.get(LoggingSettings.class).chosenFormat() == LogFormat.TEXT) {
+            application.addListeners(new UrlBanner());
+        }
         return application;
     }
 

@@ -28,8 +28,12 @@ public record LoggingSettings(
                 @DefaultValue("auto")
                 String format) {
 
+    /** Returns the format in effect, with {@code auto} resolved. */
+    public LogFormat chosenFormat() {
+        return LogFormat.choose(format, Boolean.getBoolean(LogFormat.TERMINAL_PROPERTY));
+    }
+
     public Map<String, Object> springProperties() {
-        return LogFormat.choose(format, Boolean.getBoolean(LogFormat.TERMINAL_PROPERTY))
-                .springProperties(level);
+        return chosenFormat().springProperties(level);
     }
 }
