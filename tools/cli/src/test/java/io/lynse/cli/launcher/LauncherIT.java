@@ -529,6 +529,7 @@ class LauncherIT {
 
     @Test
     void explainsHowToBuildAMissingJar() throws Exception {
+        script(path.resolve("mvn"), "echo a build that leaves no jar");
         Files.delete(jar(SHARD));
         RunResult result = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
         assertThat(result.code).isEqualTo(1);
@@ -560,15 +561,54 @@ class LauncherIT {
         assertThat(stale.out)
                 .contains("demo")
                 .anyMatch(line -> line.startsWith("Building the jars"));
+        for (String command : List.of("serve", "status")) {
+            assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of(command)).err)
+                    .as("%s never rebuilds a jar", command)
+                    .isEmpty();
+        }
         Files.delete(source);
 
         Files.delete(jar(SHARD));
-        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).err)
-                .as("serve never builds")
-                .contains("not built yet");
         RunResult missing = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(missing.err).startsWith("built");
         assertThat(missing.out).contains("demo");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--version,                lynse-cli",
+        "query error,              lynse-cli",
+        "serve,                    lynse-shard-service",
+        "serve --role coordinator, lynse-coordinator-service",
+        "server --version,         lynse-node",
+        "backup list --offline,    lynse-node"
+    })
+    void everyCommandBuildsItsMissingJarAndKeepsStandardOutputClean(String command, String module)
+            throws Exception {
+        script(
+                path.resolve("mvn"),
+                "echo '[INFO] Building a 1 [1/2]'; echo \"$*\"; echo jar > '" + jar(module) + "'");
+        Files.delete(jar(module));
+
+        RunResult result = run(home.resolve("bin/lynse"), Map.of(), List.of(command.split(" ")));
+
+        assertThat(result.code).as(result.err).isZero();
+        assertThat(result.err)
+                .contains(
+                        "Building the jars",
+                        "[1/2] a",
+                        "-pl " + home.relativize(folder(module)) + " ");
+        assertThat(result.out.getFirst()).isEqualTo("--enable-native-access=ALL-UNNAMED");
+        assertThat(result.out).contains(jar(module).toString());
+    }
+
+    @Test
+    void aBuildLeavesStandardInputToTheCommand() throws Exception {
+        script(path.resolve("mvn"), "cat >/dev/null; echo jar > '" + jar(CLI) + "'");
+        script(jdk.resolve("bin/java"), "cat");
+        script(path.resolve("pipeline"), "echo event | '" + home.resolve("bin/lynse") + "' ingest");
+        Files.delete(jar(CLI));
+        assertThat(run(path.resolve("pipeline"), Map.of(), List.of()).out).containsExactly("event");
     }
 
     @Test
@@ -579,7 +619,7 @@ class LauncherIT {
 
         RunResult bench = run(home.resolve("bin/lynse"), Map.of(), List.of("bench", "engine"));
         assertThat(bench.err)
-                .contains("Building the jars", " -Pquick ", "," + BENCH + " -am package");
+                .contains("Building the jars", " -Pquick ", ",tools/bench -am package");
         assertThat(bench.out)
                 .contains(jar(BENCH).toString(), "jdk.incubator.vector")
                 .noneMatch(line -> line.startsWith("Building"));
