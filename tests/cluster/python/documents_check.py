@@ -38,6 +38,7 @@ def run(script: str, folder: Path) -> str:
     (folder / "bin").mkdir()
     (folder / "bin/lynse").symlink_to(ROOT / "bin/lynse")
     environment = {key: value for key, value in os.environ.items() if key == "LYNSE_JAVA_OPTS" or not key.startswith("LYNSE_") and key != "PORT"}
+    environment["LYNSE_AUTO_PREPARE"] = "false"
     environment["HF_HUB_DISABLE_TELEMETRY"] = "1"
     output = folder / "output.txt"
     with output.open("w") as out:

@@ -43,6 +43,7 @@ class Server:
         self.arguments = arguments
         self.uri = f"http://127.0.0.1:{self.option('--port')}"
         environment = {key: value for key, value in os.environ.items() if key == "LYNSE_JAVA_OPTS" or not key.startswith("LYNSE_") and key != "PORT"}
+        environment["LYNSE_AUTO_PREPARE"] = "false"
         with open(self.log, "ab") as out:
             self.process = subprocess.Popen([ROOT / "bin/lynse", *arguments], cwd=folder, stdout=out, stderr=out, env=environment)
         atexit.register(self.stop)

@@ -116,7 +116,9 @@ public final class ServerMain implements Callable<Integer> {
             QdrantSettings qdrant = serve.get(QdrantSettings.class);
             checkOptionalPort("qdrant.http_port", qdrant.httpPort());
             checkOptionalPort("qdrant.grpc_port", qdrant.grpcPort());
-            return cluster == null ? startSingleNode() : startClusterNode(cluster);
+            int code = cluster == null ? startSingleNode() : startClusterNode(cluster);
+            if (code == 0) BackgroundTraining.startIfRequested();
+            return code;
         } catch (SettingsException invalid) {
             throw invalid;
         } catch (IOException unusable) {

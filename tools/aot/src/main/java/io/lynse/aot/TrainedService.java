@@ -1,13 +1,16 @@
 package io.lynse.aot;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A service that {@code bin/lynse prepare} has unpacked.
@@ -50,26 +53,51 @@ record TrainedService(Path start) {
     }
 
     /** Runs a main class in a JVM that records the loaded classes until it exits. */
-    Process record(String mainClass, List<String> arguments) throws IOException {
-        var words = new ArrayList<>(List.of("-XX:AOTMode=record", RECORDING, mainClass));
+    Process record(String mainClass, List<String> arguments, Map<String, String> variables)
+            throws IOException {
+        var words =
+                new ArrayList<>(
+                        List.of(
+                                "-XX:AOTMode=record",
+                                RECORDING,
+                                AttachedMain.class.getName(),
+                                mainClass));
         words.addAll(arguments);
-        return run("service", words);
+        ProcessBuilder jvm = jvm("service", words);
+        jvm.environment().putAll(variables);
+        return jvm.start();
     }
 
     /** Stops the recorded process, and creates {@code app.aot} from its recording. */
     void createCache(Process recorded) throws IOException, InterruptedException {
-        recorded.destroy();
+        recorded.toHandle().destroy(); // unlike Process.destroy, this leaves standard input open
         awaitExit(recorded);
         List<String> options = List.of("-XX:AOTMode=create", RECORDING, "-XX:AOTCache=app.aot");
-        int code = awaitExit(run("cache", options));
+        int code = awaitExit(jvm("cache", options).start());
         if (code != 0) {
             throw new IOException(
                     "the JVM that creates the AOT cache in " + start + " exited with code " + code);
         }
         Files.move(file("app.aot"), start.resolve("app.aot"), StandardCopyOption.ATOMIC_MOVE);
+        fsync();
     }
 
-    private Process run(String name, List<String> arguments) throws IOException {
+    /**
+     * The JVM does not verify a cache, so one that a power failure has damaged could crash every
+     * start.
+     */
+    private void fsync() throws IOException {
+        try (Stream<Path> paths = Files.walk(start)) {
+            for (Path path : paths.filter(path -> !path.startsWith(file(""))).toList()) {
+                if (Files.isSymbolicLink(path)) continue;
+                try (FileChannel channel = FileChannel.open(path)) {
+                    channel.force(true);
+                }
+            }
+        }
+    }
+
+    private ProcessBuilder jvm(String name, List<String> arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("@jvm.options");
@@ -80,8 +108,7 @@ record TrainedService(Path start) {
         return new ProcessBuilder(command)
                 .directory(file("").toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(file(name + ".log").toFile())
-                .start();
+                .redirectOutput(file(name + ".log").toFile());
     }
 
     private int awaitExit(Process process) throws IOException, InterruptedException {

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
@@ -46,14 +48,15 @@ public final class TrainingRun {
     /**
      * Trains the services, and exits with code 1 if any step fails.
      *
-     * @param args the installation directory, and the modules of the unpacked services
+     * @param args the directories of the unpacked services, each in {@code MODULE/target}
      */
     public static void main(String[] args) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(TrainingRun::killChildren));
         var services = new HashMap<String, TrainedService>();
-        for (String module : List.of(args).subList(1, args.length)) {
-            Path start = Path.of(args[0], module, "target", "start");
-            services.put(module, new TrainedService(start));
+        for (String directory : args) {
+            Path start = Path.of(directory);
+            services.put(
+                    start.getName(start.getNameCount() - 3).toString(), new TrainedService(start));
         }
         var run = new TrainingRun();
         TrainedService node = services.get(NODE);
@@ -91,9 +94,10 @@ public final class TrainingRun {
                         "io.lynse.shard.app.TrainingNodes",
                         Stream.concat(members.stream(), Stream.of(standalone))
                                 .map(String::valueOf)
-                                .toList());
+                                .toList(),
+                        Map.of());
         Task trainStandalone =
-                () -> new TrainingWorkload(standalone, nodes::isAlive).run("standalone");
+                () -> new TrainingWorkload(standalone, null, nodes::isAlive).run("standalone");
         if (coordinator == null) {
             trainStandalone.run();
             shard.createCache(nodes);
@@ -101,7 +105,7 @@ public final class TrainingRun {
         }
         int port = freePort();
         Process front = startCoordinator(coordinator, port, members, 300);
-        var workload = new TrainingWorkload(port, () -> front.isAlive() && nodes.isAlive());
+        var workload = new TrainingWorkload(port, null, () -> front.isAlive() && nodes.isAlive());
         inParallel(trainStandalone, () -> workload.run("cluster"));
         workload.trySwitchover("sg0");
         inParallel(() -> coordinator.createCache(front), () -> shard.createCache(nodes));
@@ -122,9 +126,15 @@ public final class TrainingRun {
                   groups: 2
                 """
                         .formatted(port, GrpcPort.of(port)));
+        // A server starts this run by itself, so the port must not be open to the machine's other
+        // users.
+        String key = UUID.randomUUID().toString();
         Process process =
-                node.record("io.lynse.node.app.ServerMain", List.of("--config", "config.yaml"));
-        new TrainingWorkload(port, process::isAlive).run("cluster");
+                node.record(
+                        "io.lynse.node.app.ServerMain",
+                        List.of("--config", "config.yaml"),
+                        Map.of("LYNSE_API_KEY", key));
+        new TrainingWorkload(port, key, process::isAlive).run("cluster");
         node.createCache(process);
     }
 
@@ -147,7 +157,8 @@ public final class TrainingRun {
                         "--port=" + port,
                         "--cluster-config=cluster.json",
                         "--cluster-state=state.json",
-                        "--metadata-wait-secs=" + waitSeconds));
+                        "--metadata-wait-secs=" + waitSeconds),
+                Map.of());
     }
 
     private static String uri(int port) {

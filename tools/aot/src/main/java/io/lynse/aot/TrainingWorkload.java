@@ -41,6 +41,7 @@ final class TrainingWorkload {
     private static final int ROW_BYTES_MAX = 256;
 
     private final int port;
+    private final @Nullable String apiKey;
     private final BooleanSupplier isAlive;
     private final Random random = new Random(1);
 
@@ -49,8 +50,9 @@ final class TrainingWorkload {
      *
      * @param isAlive whether the processes of the service are still running
      */
-    TrainingWorkload(int port, BooleanSupplier isAlive) {
+    TrainingWorkload(int port, @Nullable String apiKey, BooleanSupplier isAlive) {
         this.port = port;
+        this.apiKey = apiKey;
         this.isAlive = isAlive;
     }
 
@@ -231,6 +233,7 @@ final class TrainingWorkload {
         var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout((int) TIMEOUT.toMillis());
         connection.setRequestProperty("Accept", "*/*");
+        if (apiKey != null) connection.setRequestProperty("Authorization", "Bearer " + apiKey);
         try {
             if (body != null) {
                 connection.setDoOutput(true);

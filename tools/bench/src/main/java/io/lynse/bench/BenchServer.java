@@ -84,6 +84,8 @@ final class BenchServer implements LogServer, AutoCloseable {
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.matches("(LYNSE|LYNXDB)_(?!JAVA_OPTS$).*"));
+        builder.environment()
+                .put("LYNSE_AUTO_PREPARE", "false"); // it would disturb the measurement
         return new BenchServer(builder.start(), port, output);
     }
 

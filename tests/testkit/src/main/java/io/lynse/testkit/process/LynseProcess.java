@@ -136,6 +136,7 @@ public final class LynseProcess implements AutoCloseable {
                 .removeIf(variable -> variable.matches("(LYNSE|AWS|MINIO)_.*|PORT"));
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         builder.environment().put("LYNSE_JAVA_OPTS", FAST_START_OPTIONS);
+        builder.environment().put("LYNSE_AUTO_PREPARE", "false");
         builder.environment().putAll(variables);
         Process process = builder.start();
         RUNNING.add(process);

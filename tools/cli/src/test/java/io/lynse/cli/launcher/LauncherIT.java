@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -37,10 +38,11 @@ class LauncherIT {
     static final String NODE = "lynse-node";
     static final String CLI = "lynse-cli";
     static final String BENCH = "lynse-bench";
+    static final int NO_RESULT = 75;
     static final List<String> TOOLS =
             List.of(
                     "awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch",
-                    "mkdir");
+                    "mkdir", "mv", "cp", "ln");
 
     @TempDir Path directory;
 
@@ -58,6 +60,7 @@ class LauncherIT {
         // Like readlink on macOS before 12.3, this stub has no -f option.
         script(path.resolve("readlink"), "[ $# = 1 ] && exec " + which("readlink") + " \"$1\"");
         script(path.resolve("uname"), "echo Linux");
+        script(path.resolve("ps"), "echo /sbin/init");
         script(
                 jdk.resolve("bin/java"),
                 "for word in \"$@\"; do echo \"$word\"; done; echo \"pid $$\"");
@@ -423,19 +426,7 @@ class LauncherIT {
 
     @Test
     void trainingRunIgnoresTheEnvironment() throws Exception {
-        // A fake JDK that creates the same files as the real one.
-        script(
-                jdk.resolve("bin/java"),
-                """
-                for word in "$@"; do
-                  echo "$word"
-                  case $word in
-                    lynse-*) echo cache >"$home/$word/target/start/app.aot" ;;
-                    /*) home=$word ;;
-                  esac
-                done
-                echo "key ${LYNSE_API_KEY:-none}"
-                """);
+        setTrainingRun("");
         RunResult result =
                 run(
                         home.resolve("bin/lynse"),
@@ -445,9 +436,8 @@ class LauncherIT {
         assertThat(Files.readAllLines(startDirectory(SHARD).resolveSibling("start.log")))
                 .containsSequence(
                         "io.lynse.aot.TrainingRun",
-                        home.toString(),
-                        SHARD,
-                        COORDINATOR,
+                        startDirectory(SHARD).toString(),
+                        startDirectory(COORDINATOR).toString(),
                         "key none");
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).out)
                 .contains("-XX:AOTCache=" + startDirectory(SHARD).resolve("app.aot"));
@@ -468,6 +458,202 @@ class LauncherIT {
         assertStartsUnprepared(SHARD, "serve");
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", "../elsewhere")).err)
                 .contains("prepare takes", SHARD, COORDINATOR, "lynse-node");
+    }
+
+    @Test
+    void prepareKeepsTheFilesOfARunningNode() throws Exception {
+        setTrainingRun("");
+        Path inUse = createCache(NODE).resolveSibling("app.jar");
+        Files.writeString(inUse, "in use");
+        script(path.resolve("ps"), "echo 'java -jar " + inUse + " --port 1'");
+
+        assertThat(lynse("prepare", NODE).code).isZero();
+
+        Path second = startDirectory(NODE).resolveSibling("start-2");
+        assertThat(inUse).hasContent("in use");
+        assertThat(lynse("server").out).contains("-XX:AOTCache=" + second.resolve("app.aot"));
+
+        script(path.resolve("ps"), "exit 1");
+        assertThat(lynse("prepare", NODE).code).isZero();
+        assertThat(inUse).as("without a process list, nothing is deleted").exists();
+
+        script(path.resolve("ps"), "echo 'java -jar " + second.resolve("app.jar") + "'");
+        assertThat(lynse("prepare", NODE).code).isZero();
+        assertThat(inUse).doesNotExist();
+        assertThat(second.resolve("app.aot")).exists();
+        assertThat(second.resolveSibling("start-3")).doesNotExist();
+        assertThat(lynse("server").out)
+                .contains("-XX:AOTCache=" + startDirectory(NODE).resolve("app.aot"));
+    }
+
+    @Test
+    void aCacheIsNotUsedIfItsJarWasReplacedDuringTheTraining() throws Exception {
+        setTrainingRun("touch -t 200101010000 '" + jar(SHARD) + "'");
+        assertThat(lynse("prepare", SHARD).code).isZero();
+        setTrainingRun("");
+        assertStartsUnprepared(SHARD, "serve");
+    }
+
+    @Test
+    void onlyAServerWithoutACacheRequestsATrainingRun() throws Exception {
+        assertThat(lynse("server").out).containsSubsequence(trainingRequest(), "-jar");
+        assertThat(startDirectory(NODE).getParent().toFile().list())
+                .as("the launcher writes nothing, because the command can be --help or --check")
+                .containsExactly(NODE + "-app.jar");
+        assertThat(lynse("serve").out).noneMatch(word -> word.contains("training"));
+        assertThat(lynse("backup", "list", "--offline").out).doesNotContain(trainingRequest());
+
+        createCache(NODE);
+        assertThat(lynse("server").out).contains("-jar").doesNotContain(trainingRequest());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LYNSE_AUTO_PREPARE,false",
+        "LYNSE_JAVA_OPTS,-XX:AOTMode=off",
+        "LYNSE_JAVA_OPTS,-Xshare:off"
+    })
+    void aVariableTurnsTheTrainingRunOff(String variable, String value) throws Exception {
+        assertThat(run(home.resolve("bin/lynse"), Map.of(variable, value), List.of("server")).out)
+                .contains("-jar")
+                .doesNotContain(trainingRequest());
+    }
+
+    @Test
+    void aNodeTrainsOnceInAReleaseArchiveUnlessThatIsReadOnly() throws Exception {
+        Files.delete(home.resolve("pom.xml"));
+        Path lib = Files.createDirectories(home.resolve("lib"));
+        for (String module : List.of(CLI, NODE))
+            Files.move(jar(module), lib.resolve(module + "-app.jar"));
+        Path target = home.resolve("cache/lynse-node/target");
+        String request = "-Dlynse.training-directory=" + target;
+        setRoomForTraining();
+        setTrainingRun("");
+
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("r-xr-xr-x"));
+        RunResult readOnly = lynse("server");
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
+        assertThat(readOnly.err).isEmpty();
+        assertThat(readOnly.out).contains("-jar").doesNotContain(request);
+
+        assertThat(lynse("server").out).contains(request);
+        assertThat(trainForNode()).isZero();
+        assertThat(Files.readAllLines(target.resolve("start.log")))
+                .containsSequence("io.lynse.aot.AttachedMain", "io.lynse.aot.TrainingRun");
+        assertThat(directory.resolve("none/self/oom_score_adj")).hasContent("1000");
+        assertThat(lynse("server").out).contains("-XX:AOTCache=" + target.resolve("start/app.aot"));
+        assertThat(trainForNode()).as("a node that started at the same time").isEqualTo(NO_RESULT);
+    }
+
+    @ParameterizedTest(name = "{0} = {1}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    meminfo                 | MemAvailable: 2097152 kB       | true
+                    meminfo                 | MemAvailable: 2096128 kB       | false
+                    fs/cgroup/a/memory.max  | max                            | true
+                    fs/cgroup/a/memory.max  | 2147483648                     | false
+                    fs/cgroup/memory.max    | 1073741824                     | false
+                    fs/cgroup/a/memory.stat | anon 1073741824~file 3000000000 | true
+                    fs/cgroup/a/memory.stat | anon 2147483648~shmem 1048576  | false
+                    fs/cgroup/a/memory.stat | anon 4294967296                | false
+                    """)
+    void aNodeTrainsOnlyIfTheMemoryHoldsTheRunAndItsWholeHeap(
+            String file, String lines, boolean trains) throws Exception {
+        setRoomForTraining();
+        setTrainingRun("");
+        systemFile(file, lines.replace('~', '\n'));
+
+        assertThat(trainForNode()).isEqualTo(trains ? 0 : NO_RESULT);
+        assertThat(Files.exists(startDirectory(NODE))).isEqualTo(trains);
+    }
+
+    @Test
+    void aNodeDoesNotTrainOnAnAlmostFullDisk() throws Exception {
+        setRoomForTraining();
+        script(path.resolve("df"), "echo header; echo disk 9000000 8000000 1000000 89% /");
+        assertThat(trainForNode()).isEqualTo(NO_RESULT);
+        assertThat(lynse("server").out)
+                .as("a skipped run is no failure")
+                .contains(trainingRequest());
+    }
+
+    @Test
+    void aFailedTrainingRunIsRepeatedOnlyForAnotherJarOrJdk() throws Exception {
+        setRoomForTraining();
+        setTrainingRun("exit 1");
+        assertThat(trainForNode()).isEqualTo(1);
+        assertStartsUnprepared(NODE, "server");
+        assertThat(lynse("server").out).doesNotContain(trainingRequest());
+        assertThat(trainForNode()).isEqualTo(NO_RESULT);
+
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.4\"\n");
+        assertThat(trainForNode()).isEqualTo(1);
+
+        Files.setLastModifiedTime(
+                jar(NODE), FileTime.fromMillis(System.currentTimeMillis() + 600_000));
+        assertThat(lynse("server").out).contains(trainingRequest());
+    }
+
+    /**
+     * The cases are the end of the node, Ctrl-C or systemd's signal to all processes, and a power
+     * failure.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"exit 75", "kill -TERM $PPID; exit 1", "kill -KILL $PPID"})
+    void anInterruptedTrainingRunLeavesNoCacheAndIsRepeated(String interruption) throws Exception {
+        setRoomForTraining();
+        setTrainingRun(interruption);
+        assertThat(trainForNode()).isNotZero();
+        assertStartsUnprepared(NODE, "server");
+        assertThat(lynse("server").out).contains(trainingRequest());
+
+        setTrainingRun("");
+        assertThat(trainForNode()).isZero();
+    }
+
+    /**
+     * Installs a fake JDK whose training run creates the same files as the real one, and then runs
+     * a command.
+     */
+    private void setTrainingRun(String lastCommand) throws IOException {
+        script(
+                jdk.resolve("bin/java"),
+                """
+                training=''
+                for word in "$@"; do
+                  echo "$word"
+                  [ -z "$training" ] || echo cache >"$word/app.aot"
+                  [ "$word" != io.lynse.aot.TrainingRun ] || training=1
+                done
+                echo "key ${LYNSE_API_KEY:-none}"
+                [ -n "$training" ] || exit 0
+                """
+                        + lastCommand);
+    }
+
+    private void setRoomForTraining() throws IOException {
+        systemFile("meminfo", "MemTotal: 16777216 kB\nMemAvailable: 8388608 kB");
+        systemFile("self/cgroup", "0::/a");
+        systemFile("fs/cgroup/a/memory.max", "4294967296");
+        systemFile("fs/cgroup/a/memory.stat", "anon 1073741824");
+        script(path.resolve("df"), "echo header; echo disk 9000000 1000000 8000000 11% /");
+    }
+
+    /**
+     * Runs the launcher as a node does whose heap can grow by 512 MiB, and returns the exit code.
+     */
+    private int trainForNode() throws IOException, InterruptedException {
+        return lynse("prepare", "--for-node", "512").code;
+    }
+
+    private String trainingRequest() {
+        return "-Dlynse.training-directory=" + startDirectory(NODE).getParent();
+    }
+
+    private RunResult lynse(String... arguments) throws IOException, InterruptedException {
+        return run(home.resolve("bin/lynse"), Map.of(), List.of(arguments));
     }
 
     private Path createCache(String module) throws IOException {
