@@ -3,6 +3,8 @@ package io.lynse.node.app;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.lynse.memory.MemoryPlan;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,8 +82,8 @@ record BackgroundTraining(Path launcher, Path directory) {
     }
 
     private ProcessBuilder command() {
-        Runtime jvm = Runtime.getRuntime();
-        String heapGrowthMb = String.valueOf((jvm.maxMemory() - jvm.totalMemory()) >> 20);
+        long heapGrowthBytes =
+                MemoryPlan.ofThisProcess().heapBytes() - Runtime.getRuntime().totalMemory();
         var command =
                 new ProcessBuilder(
                                 "nice",
@@ -90,7 +92,7 @@ record BackgroundTraining(Path launcher, Path directory) {
                                 launcher.toString(),
                                 "prepare",
                                 "--for-node",
-                                heapGrowthMb)
+                                String.valueOf(Math.max(0, heapGrowthBytes) >> 20))
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
         // The node's variables can hold keys and JVM options. The locale is needed to read file
