@@ -341,9 +341,18 @@ public final class MetadataOwner implements AutoCloseable {
     private CompletableFuture<ImageHistory.PositionedImage> confirmRead() {
         // A single owner would otherwise confirm the state of its last snapshot before it has
         // replayed the log after it.
-        DivisionInfo info = division().getInfo();
-        if (info.isLeader() && !info.isLeaderReady()) {
-            throw unavailable("this metadata owner was just elected leader and is not ready yet");
+        RaftServer.Division division = division();
+        DivisionInfo info = division.getInfo();
+        if (!info.isLeaderReady()) {
+            if (info.isLeader()) {
+                throw unavailable(
+                        "this metadata owner was just elected leader and is not ready yet");
+            }
+            // The owner could win its election between this check and the read.
+            if (isSoleOwner(division)) {
+                throw unavailable(
+                        "the metadata owners cannot confirm the read: there is no leader");
+            }
         }
         RaftClientRequest request =
                 request(RaftClientRequest.readRequestType())
@@ -358,6 +367,13 @@ public final class MetadataOwner implements AutoCloseable {
                                     "the metadata owners cannot confirm the read: "
                                             + cause(reply, failure));
                         });
+    }
+
+    private static boolean isSoleOwner(RaftServer.Division division) {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .toList()
+                .equals(List.of(division.getId()));
     }
 
     /** Returns the local image without contacting other owners. It may be stale. */

@@ -32,6 +32,7 @@ import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.OwnerReport;
 import io.lynse.wire.v1.ProposeReply;
 import io.lynse.wire.v1.ProposeRequest;
+import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 
 import org.awaitility.Awaitility;
@@ -252,6 +253,11 @@ final class OwnerCluster implements AutoCloseable {
         /** Reads without retrying, so it fails without a quorum. */
         ClusterImage readOnce() {
             return ImageWire.image(stub().read(ReadImageRequest.getDefaultInstance()).getImage());
+        }
+
+        /** Reads once without gRPC, so that a test can repeat the read within microseconds. */
+        ReadImageReply readInProcess() {
+            return Objects.requireNonNull(owner).read().join();
         }
 
         @Nullable ClusterImage readLocal() {

@@ -9,15 +9,18 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.CodedInputStream;
 
+import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.wire.CommandWire;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.shard.metadata.OwnerSettings;
 import io.lynse.wire.v1.OwnerEntry;
+import io.lynse.wire.v1.ReadImageReply;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +35,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Starts a metadata owner on Raft logs that Ratis wrote and the test then tore or corrupted. */
@@ -183,7 +191,6 @@ class RaftLogRecoveryIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TORN_ENTRIES")
-    @Tag("long")
     void aTornLastEntryIsTruncated(String kind, Function<Segment, byte[]> tear) throws IOException {
         Segment segment = afterCrash(directory);
         Files.write(segment.path(), tear.apply(segment));
@@ -193,7 +200,6 @@ class RaftLogRecoveryIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TORN_NEW_SEGMENTS")
-    @Tag("long")
     void aTornNewSegmentIsDropped(String kind, String content, int length) throws IOException {
         Segment segment = afterCrash(directory);
         segment.finish();
@@ -202,6 +208,33 @@ class RaftLogRecoveryIT {
                 Arrays.copyOf(content.getBytes(StandardCharsets.US_ASCII), length));
 
         assertStartsWith(KEPT, LAST);
+    }
+
+    /** The readers race with the election, so that some reads begin just before it ends. */
+    @RepeatedTest(3)
+    void aSoleOwnerConfirmsNoReadBeforeItHasReplayedItsLog() throws Exception {
+        afterCrash(directory);
+        var node = cluster.add("a");
+        var readers =
+                Collections.<Callable<ReadImageReply>>nCopies(16, () -> firstConfirmedRead(node));
+
+        try (var threads = Executors.newFixedThreadPool(readers.size())) {
+            for (var read : threads.invokeAll(readers, 2, TimeUnit.MINUTES)) {
+                assertThat(read.get().hasImage()).as("the read has an image").isTrue();
+                assertThat(ImageWire.image(read.get().getImage()).databases())
+                        .containsExactlyInAnyOrder(KEPT, LAST);
+            }
+        }
+    }
+
+    private static ReadImageReply firstConfirmedRead(OwnerCluster.Node node) {
+        while (true) {
+            try {
+                return node.readInProcess();
+            } catch (LynseException | CompletionException unconfirmed) {
+                if (Thread.currentThread().isInterrupted()) throw unconfirmed;
+            }
+        }
     }
 
     @Test
