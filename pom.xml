@@ -117,7 +117,7 @@
     <lynse.it.classes>**/*IT.java, **/*E2E.java</lynse.it.classes>
     <lynse.it.tags>smoke</lynse.it.tags> <!-- A JUnit tag expression. -->
     <!-- These classes run in the second tier, although their names select another one. -->
-    <lynse.second-tier.classes>**/PlantedBugsTest.java, **/EachLayoutE2E.java, **/EngineModelPropertyTest.java, **/ReplicatedLogPropertyTest.java, **/ArchitectureTest.java</lynse.second-tier.classes>
+    <lynse.second-tier.classes>**/PlantedBugsTest.java, **/EachLayoutE2E.java, **/EngineModelPropertyTest.java, **/ReplicatedLogPropertyTest.java, **/LiveCopyPropertyTest.java, **/OldViewsPropertyTest.java, **/ArchitectureTest.java</lynse.second-tier.classes>
     <!-- Test JVMs per module. More than 1 requires that Maven runs on JDK 25, as it then loads the test classes. -->
     <lynse.test.forks>1</lynse.test.forks>
   </properties>

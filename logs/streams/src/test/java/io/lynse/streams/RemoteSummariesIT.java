@@ -20,7 +20,6 @@ import io.lynse.wire.v1.StreamBatch;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,6 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** Catalogue queries return the same answers for remote blocks as for local ones. */
-@Tag("long")
 class RemoteSummariesIT {
     private static final int EVENTS = 20_000;
     private static final String SOURCES = "from * | stats count, min(_time), max(_time) by _source";

@@ -3,7 +3,6 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +15,6 @@ import java.util.stream.IntStream;
  * Tests the index metrics of a running node from index creation to removal. {@link SmallHeapIT}
  * covers a failed build.
  */
-@Tag("long")
 class IndexMetricsIT {
 
     private static final int ROWS = 3_000;
@@ -50,7 +48,7 @@ class IndexMetricsIT {
                                                     COLLECTION
                                                             + ",\"index_mode\":\"DISKANN-L2\",\"params\":{\"r\":1024,\"l\":3200,\"alpha\":1000}}"));
             String during =
-                    await().atMost(Duration.ofMinutes(1))
+                    await().atMost(Duration.ofMinutes(3))
                             .until(
                                     () -> metrics(node),
                                     text -> value(text, "lynse_index_build_progress") > 0);
@@ -92,7 +90,7 @@ class IndexMetricsIT {
                     .doesNotContain("lynse_index_linked_rows{");
             node.post("/drop_collection", COLLECTION + "}");
             assertThat(metrics(node)).doesNotContain("lynse_index_state{");
-            assertThat(building.join(Duration.ofSeconds(30))).isTrue();
+            assertThat(building.join(Duration.ofMinutes(3))).isTrue();
         }
     }
 

@@ -8,7 +8,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +25,6 @@ import java.util.Map;
 /**
  * Starts the packaged jar through the launcher, as users do, and tests startup errors and shutdown.
  */
-@Tag("long")
 class ShardMainE2E {
 
     // Allows for a busy machine; an exited process is detected immediately.

@@ -40,7 +40,6 @@ import java.util.concurrent.Future;
  * scaled-down version of a 512 MB request to a 512 MB heap. Every request must succeed or be
  * rejected with 413 or 429, and the node must keep running.
  */
-@Tag("long") // takes minutes
 class SmallHeapIT {
 
     private static final int DIMENSION = 1024;
@@ -85,6 +84,8 @@ class SmallHeapIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("size")
     void bodyLargerThanHeapIsAcceptedAndSurvivesKill() throws Exception {
         createCollection("large");
         assertStatus(bulk("large"), 200);
@@ -95,6 +96,8 @@ class SmallHeapIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("size")
     void concurrentLargeWritesSucceedOrAreRejectedAtomically() throws Exception {
         createCollection("many");
         int done = 0;
@@ -135,6 +138,8 @@ class SmallHeapIT {
      * applied in parts.
      */
     @Test
+    @Tag("long")
+    @Tag("size")
     void acceptsFieldsThatWouldFillTheHeap() throws Exception {
         createCollection("fields");
         int rows = 20_000; // 80 MB of text
@@ -190,6 +195,8 @@ class SmallHeapIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("size")
     void runsLargeBatchInBlocksAndRejectsTooManyHits() throws Exception {
         createCollection("queries");
         assertStatus(
@@ -241,6 +248,8 @@ class SmallHeapIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("size")
     void streamsResponsesLargerThanTheHeap() throws Exception {
         createCollection("read");
         assertStatus(bulk("read"), 200);

@@ -30,7 +30,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-@Tag("long")
 class OwnerChangeIT {
 
     @TempDir Path directory;
@@ -177,6 +176,8 @@ class OwnerChangeIT {
 
     /** Ratis abandons a new peer after twice the maximum election timeout, which is 1.2 s here. */
     @Test
+    @Tag("long")
+    @Tag("timing")
     void brieflyUnresponsiveNewOwnerIsStillAdded() throws Exception {
         var a = cluster.form("a").getFirst();
         var b = cluster.add("b");

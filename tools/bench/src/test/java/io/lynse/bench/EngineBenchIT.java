@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.LoggerContext;
 
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -60,7 +59,6 @@ class EngineBenchIT {
     }
 
     @Test
-    @Tag("long")
     void measuresEverythingAndLeavesNothingBehind() throws IOException {
         Path scratch = directory.resolve("scratch");
         List<String> output =

@@ -2,7 +2,6 @@ package io.lynse.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import picocli.CommandLine;
@@ -15,11 +14,10 @@ class IndexesBenchIT {
     private final StringWriter output = new StringWriter();
 
     @Test
-    @Tag("long")
     void printsOneRowForEachMode() {
         assertThat(
                         run(
-                                "--data=../samples/debian-packages",
+                                "--data=../../samples/debian-packages",
                                 "--seconds=0",
                                 "--modes=FLAT-IP-RABITQ,IVF-IP"))
                 .isZero();

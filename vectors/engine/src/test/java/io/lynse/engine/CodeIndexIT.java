@@ -103,7 +103,6 @@ class CodeIndexIT {
     }
 
     @Test
-    @Tag("long")
     void dataFarFromTheOriginKeepsItsRecall() {
         Supplier<float[]> shifted =
                 () -> {
@@ -171,7 +170,6 @@ class CodeIndexIT {
     }
 
     @Test
-    @Tag("long")
     void vectorsBeyondTheRangeOfFloatProductsAreSearchedExactly() {
         CollectionId id = create(ElementType.FLOAT32, generate(2_500, this::clustered));
         build(id, "FLAT-COS-RABITQ");
@@ -267,6 +265,7 @@ class CodeIndexIT {
 
     @Test
     @Tag("long")
+    @Tag("size")
     void realEmbeddingsHaveARecallOfAtLeast95Percent() throws IOException {
         EmbeddingSet set = EmbeddingSet.sample();
         CollectionId id = engine.create("c", EmbeddingSet.DIMENSION, ElementType.FLOAT16);

@@ -6,7 +6,6 @@ import io.lynse.engine.crash.ChildJvm;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ import java.util.List;
  * If direct memory runs out while a batch is applied, the batch is either fully present or fully
  * absent after a restart.
  */
-@Tag("long")
 class DirectMemoryExhaustionIT {
 
     private static final int ROWS = 100;

@@ -40,6 +40,7 @@ class ExactSearchIT {
 
     @Test
     @Tag("long")
+    @Tag("size")
     void findsTheTenNearestOfTheFullSet() throws IOException {
         assertThat(recall(EmbeddingSet.full(), 10)).isGreaterThanOrEqualTo(0.9999);
     }

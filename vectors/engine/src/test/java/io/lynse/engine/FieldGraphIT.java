@@ -21,7 +21,6 @@ import io.lynse.model.index.IndexParameters;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +37,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests the graphs of named vector fields against exact search. */
-@Tag("long")
 class FieldGraphIT {
 
     private static final int DIMENSION = 12;

@@ -16,7 +16,6 @@ import io.lynse.model.Vectors;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,7 +138,6 @@ class Float16CollectionIT {
 
     /** The unindexed rows are merged into the graph by copying their vectors. */
     @Test
-    @Tag("long")
     void graphIncludesRowsAddedAfterBuild() {
         CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT16);
         engine.add(id, Ids.range(0, 2_500), gaussian(2_500));

@@ -52,7 +52,6 @@ class GraphModesIT {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "HAVERSINE, 2",
@@ -91,6 +90,7 @@ class GraphModesIT {
     /** Replaces every row about three times, in rounds that each extend and repair the graph. */
     @Test
     @Tag("long")
+    @Tag("repetitions")
     void keepsRecallAndEveryRowAfterHeavyChurn() {
         int rows = 5 * ROWS;
         int changed = rows / 4;

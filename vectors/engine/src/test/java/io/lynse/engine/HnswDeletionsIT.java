@@ -10,7 +10,6 @@ import io.lynse.model.Query;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,7 +98,6 @@ class HnswDeletionsIT {
     /** Deletes the rows nearest to one point, which may include the graph's entry point. */
     @ParameterizedTest(name = "{0}% deleted")
     @ValueSource(ints = {30, 60, 80, 90, 93, 99})
-    @Tag("long")
     void keepsRecallAfterDeletingARegion(int percent) {
         deleteAndAssertRecall(
                 IntStream.range(0, ROWS)

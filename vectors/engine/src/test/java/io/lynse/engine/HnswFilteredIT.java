@@ -25,7 +25,6 @@ import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,7 +50,6 @@ class HnswFilteredIT {
     @TempDir Path directory;
 
     @Test
-    @Tag("long")
     void keepsRecallWhenFilterSelectsHalfOrATenth() throws IOException {
         EmbeddingSet set = EmbeddingSet.sample();
         CollectionId id;

@@ -16,7 +16,6 @@ import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.store.FSDirectory;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -150,7 +149,6 @@ class HnswIndexIT {
     }
 
     @Test
-    @Tag("long")
     void buildInterruptedByShutdownCompletesAfterRestart() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createFilled(engine);

@@ -58,7 +58,6 @@ class HnswRecallIT {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @CsvSource({"HNSW-IP, FLOAT32", "HNSW-L2, FLOAT32", "HNSW-IP, FLOAT16", "HNSW-COS, FLOAT16"})
     void keepsRecallOnTheSampleInOtherModes(String mode, ElementType elements) throws IOException {
         assertRecallThroughChanges(EmbeddingSet.sample(), mode, elements, 1_000, 500);
@@ -66,6 +65,7 @@ class HnswRecallIT {
 
     @Test
     @Tag("long")
+    @Tag("size")
     void keepsRecallOnTheFullSet() throws IOException {
         assertRecallThroughChanges(
                 EmbeddingSet.full(), "HNSW-L2", ElementType.FLOAT32, 10_000, 5_000);

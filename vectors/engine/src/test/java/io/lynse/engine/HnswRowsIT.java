@@ -21,7 +21,6 @@ import io.lynse.model.field.FieldBlock;
 import io.lynse.model.index.Metric;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +36,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Tests HNSW search results while rows change. {@link HnswDeletionsIT} covers mass deletion. */
-@Tag("long")
 class HnswRowsIT {
 
     @TempDir Path directory;

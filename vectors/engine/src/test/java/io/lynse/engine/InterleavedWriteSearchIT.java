@@ -62,34 +62,32 @@ class InterleavedWriteSearchIT {
     private final List<Long> nanos = new ArrayList<>();
 
     @Test
-    @Tag("long")
     void everySearchSeesEveryWriteOfTheSample() throws IOException {
         alternate(EmbeddingSet.sample(), "FLAT-L2", 500);
     }
 
-    /**
-     * {@link HnswRowsIT} covers the same behavior in the default test run, with shorter vectors.
-     */
     @Test
-    @Tag("long")
     void everySearchSeesEveryWriteOfTheSampleOnHnsw() throws IOException {
         alternate(EmbeddingSet.sample(), "HNSW-L2", 500);
     }
 
     @Test
     @Tag("long")
+    @Tag("repetitions")
     void everySearchSeesEveryWriteOfTheSampleOnCosine() throws IOException {
         alternate(EmbeddingSet.sample(), "FLAT-COS", 2_000);
     }
 
     @Test
     @Tag("long")
+    @Tag("size")
     void everySearchSeesEveryWriteOfTheFullSetOnFlat() throws IOException {
         alternate(EmbeddingSet.full(), "FLAT-L2", 10_000);
     }
 
     @Test
     @Tag("long")
+    @Tag("size")
     void everySearchSeesEveryWriteOfTheFullSetOnHnsw() throws IOException {
         alternate(EmbeddingSet.full(), "HNSW-L2", 10_000);
     }

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,7 +76,6 @@ import java.util.stream.Stream;
  *
  * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}.
  */
-@Tag("long")
 class LiveCopyPropertyTest {
 
     private static final int BLOCK_BYTES = 16 << 10;
@@ -108,6 +108,15 @@ class LiveCopyPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("long")
+    @Tag("repetitions")
+    void copyOpensWithCompleteStateOnMoreSeeds(long seed) throws Exception {
+        copyOpensWithCompleteStateAtOneLsn(seed);
+    }
+
+    /** One seed copies a standalone node, and the other a member of a shard group. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2})
     void copyOpensWithCompleteStateAtOneLsn(long seed) throws Exception {
         random = new Random(seed);
         copyRandom = new Random(seed + 1000);

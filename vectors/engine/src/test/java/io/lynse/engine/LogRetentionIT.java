@@ -88,6 +88,7 @@ class LogRetentionIT {
 
     @Test
     @Tag("long")
+    @Tag("timing")
     void logIsTrimmedAfterABurstOnceAllMembersAreInSync() {
         engine.close();
         // The check for the end of a burst runs every 4 s.

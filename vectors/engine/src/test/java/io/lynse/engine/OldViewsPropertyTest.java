@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,9 +68,9 @@ import java.util.stream.Stream;
  * copy of the model.
  *
  * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code
- * -Dlynse.engine.seeds=N} sets the number of seeds (default 5), starting at seed 3.
+ * -Dlynse.engine.seeds=N} sets the number of seeds of the long test (default 5), starting at seed
+ * 3.
  */
-@Tag("long")
 class OldViewsPropertyTest {
 
     private static final int STEPS = 400;
@@ -128,6 +129,15 @@ class OldViewsPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("long")
+    @Tag("repetitions")
+    void oldViewsKeepTheirResultsOnMoreSeeds(long seed) throws IOException {
+        oldViewsKeepTheirResults(seed);
+    }
+
+    /** The seeds cover both element types, both dimensions and both memory budgets. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {5, 6})
     void oldViewsKeepTheirResults(long seed) throws IOException {
         random = new Random(seed);
         elements = seed % 2 == 0 ? ElementType.FLOAT16 : ElementType.FLOAT32;

@@ -16,7 +16,6 @@ import io.lynse.model.Vectors;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
  * Quantized vectors change how a segment is searched, but never the results. Two engines, one with
  * quantization and one without, receive the same entries.
  */
-@Tag("long")
 class QuantizedSearchIT {
 
     private static final int DIMENSION = 24;
@@ -113,7 +111,6 @@ class QuantizedSearchIT {
      * {@link StockFallbackIT} also compares results with and without quantization for these modes.
      */
     @ParameterizedTest
-    @Tag("long")
     @CsvSource({"FLAT-L2, FLOAT32", "FLAT-IP, FLOAT16", "FLAT-COS, FLOAT16"})
     void quantizationNeverChangesResultsInOtherModes(String mode, ElementType elements) {
         quantizationNeverChangesResults(mode, elements);

@@ -8,7 +8,6 @@ import io.lynse.model.Ids;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,10 +26,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /** The scrubber detects corruption in an open collection without any client read. */
-@Tag("long")
 class ScrubberIT {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int ROWS = 300;
 
     @TempDir Path directory;

@@ -28,7 +28,6 @@ import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
 import io.lynse.wire.v1.EntryType;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -185,7 +184,6 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     }
 
     @Test
-    @Tag("long")
     void readDuringInstallSucceedsOrIsUnavailable() throws Exception {
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
         var stop = new AtomicBoolean();

@@ -11,7 +11,6 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.Vectors;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,6 @@ import java.util.stream.Stream;
  * Searches without the SIMD kernels are slower but return bit-identical results. Covers disabled
  * kernels, and JVMs without the Vector API module or the C2 compiler.
  */
-@Tag("long")
 class StockFallbackIT {
 
     private static final int DIMENSION = 20;

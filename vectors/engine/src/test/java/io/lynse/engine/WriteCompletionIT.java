@@ -8,7 +8,6 @@ import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.UpdateCollection;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +22,6 @@ import java.util.concurrent.TimeUnit;
  * neither that write nor any later one completes. On a disk with instant fsync, fewer than a
  * hundred writes expose the race.
  */
-@Tag("long")
 class WriteCompletionIT {
 
     private static final int WRITES = 60_000;

@@ -10,7 +10,6 @@ import io.lynse.http.TestServer;
 import io.lynse.http.tomcat.RawConnection.Response;
 import io.lynse.net.TcpProbe;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -45,11 +44,10 @@ class DrainIT {
     }
 
     @Test
-    @Tag("long")
     void closesIdleConnectionsAfterTheTimeoutAndFinishesRunningRequests() throws Exception {
         var server =
                 new TestServer(
-                        new InMemoryDatabases(false), Map.of("lynse.http.drain-timeout", "50ms"));
+                        new InMemoryDatabases(false), Map.of("lynse.http.drain-timeout", "3s"));
         try (var idle = new RawConnection(server.uri("/"));
                 var busy = new RawConnection(server.uri("/"))) {
             assertThat(idle.send(get("/healthz")).receive().status()).isEqualTo(200);

@@ -2,7 +2,6 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,6 @@ import java.nio.file.Path;
  * -Dlynse.test.first-corruption=FIRST} (default 0). The file kinds rotate, so any N covers them
  * evenly.
  */
-@Tag("long")
 class CorruptionIT {
 
     private static final int CORRUPTIONS = 31; // One for each kind of file.

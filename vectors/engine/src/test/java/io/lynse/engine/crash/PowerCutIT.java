@@ -108,6 +108,7 @@ class PowerCutIT {
     @ParameterizedTest(name = "{0}")
     @FieldSource("SKIPPED_SYNCS")
     @Tag("long")
+    @Tag("repetitions")
     void skippingAnyFsyncLosesData(SkippedSync skippedSync) throws IOException {
         int scenarios = 0;
         for (long seed = 1; seed <= 40; seed++) {

@@ -23,7 +23,6 @@ import io.lynse.testkit.disk.PowerFailureDisk;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +41,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Afterwards, the node must have either all of its old data, still marked for rebuild, or all of
  * the new data. A failure message names the operation before which the power failed.
  */
-@Tag("long")
 class SnapshotInstallCrashIT {
 
     private static final float[][] OLD = {{1, 0}, {2, 0}};

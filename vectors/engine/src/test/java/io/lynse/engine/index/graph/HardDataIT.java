@@ -37,14 +37,14 @@ class HardDataIT {
         "TIGHT_CLUSTERS, HNSW-L2",
         "OUTLIER_COMPONENTS, HNSW-L2"
     })
-    @Tag("long")
     void keepsRecall(HardData data, String mode) throws IOException {
         assertRecall(data, mode, 3_000, 24);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("allCases")
+    @Tag("long")
+    @Tag("size")
     void keepsRecallOnMoreRows(HardData data, String mode) throws IOException {
         assertRecall(data, mode, 16_000, 64);
     }

@@ -37,8 +37,9 @@ class GraphHeapEstimateIT {
 
     @TempDir Path directory;
 
-    @Tag("long")
     @Test
+    @Tag("long")
+    @Tag("size")
     void largestAllowedGraphFitsInHeap() throws IOException, InterruptedException {
         Process child = ChildJvm.start(List.of(), Child.class, HEAP_MIB, directory.toString());
         String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
