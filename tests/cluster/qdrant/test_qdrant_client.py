@@ -5,12 +5,22 @@ from collections.abc import Iterator
 from typing import Any
 
 import grpc
+import httpx
 import pytest
 from corpus import ARTICLES, DIMENSION, QUERY, dense, sparse
 from qdrant_client import AsyncQdrantClient, QdrantClient
 from qdrant_client import models as m
 from qdrant_client.http.exceptions import UnexpectedResponse
-from targets import Hit, Reference, Remote, Target, assert_same, compare
+from targets import (
+    TIMEOUT_SECONDS,
+    Cluster,
+    Hit,
+    Reference,
+    Remote,
+    Target,
+    assert_same,
+    compare,
+)
 
 Steps = Iterator[tuple[str, Any]]
 
@@ -222,3 +232,52 @@ def test_concurrent_requests_of_the_async_client(lynse: Remote) -> None:
         return [response.points[0].id for response in responses]
 
     assert asyncio.run(run()) == [article.id for article in ARTICLES]
+
+
+def test_schema_changes(lynse: Remote) -> None:
+    client, name = lynse.client, lynse.name
+    client().create_collection(name, vectors_config={"first": m.VectorParams(size=2, distance=m.Distance.DOT)})
+
+    assert client().update_collection(name, hnsw_config=m.HnswConfigDiff(m=24))
+    assert client().get_collection(name).config.hnsw_config.m == 24
+
+    client().create_vector_name(name, "second", m.DenseVectorNameConfig(dense=m.DenseVectorConfig(size=1, distance=m.Distance.DOT)))
+    client().upsert(name, [m.PointStruct(id=1, vector={"first": [1.0, 2.0], "second": [3.0]})])
+    assert [(point.id, point.score) for point in client().query_points(name, [2.0], using="second").points] == [(1, 6.0)]
+
+    for field in ("kept", "dropped"):
+        client().create_payload_index(name, field, m.PayloadSchemaType.KEYWORD)
+    client().delete_payload_index(name, "dropped")
+    assert list(client().get_collection(name).payload_schema) == ["kept"]
+
+
+@pytest.mark.parametrize("route", ["search", "recommend"])
+def test_deprecated_routes_answer_like_queries(cluster: Cluster, name: str, route: str) -> None:
+    """The client has dropped these methods, but older clients still send the requests."""
+    lynse = Remote(cluster, name, prefer_grpc=False)
+    load(lynse)
+    query: Any
+    body: dict[str, Any]
+    if route == "search":
+        query, body = dense(QUERY), {"vector": {"name": "text", "vector": dense(QUERY)}, "limit": 3}
+    else:
+        query = m.RecommendQuery(recommend=m.RecommendInput(positive=[1, 2], negative=[3]))
+        body = {"positive": [1, 2], "negative": [3], "using": "text", "limit": 3}
+    points = lynse.client().query_points(name, query, using="text", limit=3).points
+    groups = lynse.client().query_points_groups(name, "author", query, using="text", limit=3, group_size=2).groups
+    lynse.close()
+
+    def post(suffix: str, request: dict[str, Any]) -> Any:
+        url = f"{cluster.next_node().url}/collections/{name}/points/{route}{suffix}"
+        return httpx.post(url, json=request, timeout=TIMEOUT_SECONDS, trust_env=False).raise_for_status().json()["result"]
+
+    def scores(found: list[dict[str, Any]]) -> list[tuple[object, float]]:
+        return [(point["id"], point["score"]) for point in found]
+
+    expected = [(point.id, point.score) for point in points]
+    assert (len(points), len(groups)) == (3, 3)
+    assert_same(scores(post("", body)), expected, "single")
+    assert_same([scores(found) for found in post("/batch", {"searches": [body, body | {"limit": 1}]})], [expected, expected[:1]], "batch")
+    found_groups = post("/groups", body | {"group_by": "author", "group_size": 2})["groups"]
+    expected_groups = [(group.id, [(point.id, point.score) for point in group.hits]) for group in groups]
+    assert_same([(group["id"], scores(group["hits"])) for group in found_groups], expected_groups, "groups")
