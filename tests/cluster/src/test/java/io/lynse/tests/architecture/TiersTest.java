@@ -21,9 +21,14 @@ import java.util.stream.Stream;
 
 /**
  * Checks that every test class runs in a tier. Maven silently ignores a class whose name matches no
- * pattern.
+ * pattern. Also checks that the nightly tier has few integration tests, and a reason for each.
  */
 class TiersTest {
+
+    /** The tags that state why a test is {@code long}. */
+    private static final List<String> REASONS = List.of("repetitions", "size", "timing");
+
+    private static final int LONG_INTEGRATION_METHODS_MAX = 40;
 
     private static final Pattern TEST_METHOD =
             Pattern.compile(
@@ -68,6 +73,93 @@ class TiersTest {
                 .contains(name, expected);
     }
 
+    @Test
+    void onlyFewTestsAreLongAndEachStatesItsReason() throws IOException {
+        List<TestClass> classes = TestClass.ofRepository();
+
+        assertThat(classes).extracting(TestClass::name).contains("CrashIT", "LokiApiIT");
+        assertThat(findLongProblems(classes)).as("see \"Test tiers\" in CONTRIBUTING.md").isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ParserTest, '', long, states no reason",
+        "UpgradeE2E, long, '', states no reason",
+        "UpgradeIT, '', timing, is not long",
+        "UpgradeIT, size, '', is not long"
+    })
+    void aLongTagWithoutAReasonOrTheReverseIsReported(
+            String name, String classTags, String methodTags, String expected) {
+        TestClass type = sample("class " + name, classTags, methodTags, 1);
+
+        assertThat(findLongProblems(TestClass.resolve(List.of(type))))
+                .singleElement()
+                .asString()
+                .contains(name + ".test0", expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"19, 0", "20, 1"})
+    void theLimitCountsTheOwnAndInheritedMethodsOfALongClass(int inherited, int problems) {
+        List<TestClass> declared =
+                List.of(
+                        sample("abstract class Contract", "", "", inherited),
+                        sample("class FirstIT extends Contract", "long size", "", 0),
+                        sample("class SecondIT extends Contract", "long repetitions", "", 0),
+                        sample("class GateIT extends Contract", "", "", 0),
+                        sample("class OwnIT", "", "long timing", 2),
+                        sample("class UnitTest", "long size", "", 5));
+
+        assertThat(findLongProblems(TestClass.resolve(declared)))
+                .hasSize(problems)
+                .allMatch(problem -> problem.startsWith("42 integration methods are long"));
+    }
+
+    /** Parses a class whose tags are given as words. */
+    private static TestClass sample(
+            String header, String classTags, String methodTags, int methods) {
+        var source = new StringBuilder(annotations(classTags) + header + " {\n");
+        for (int i = 0; i < methods; i++) {
+            String arguments = "@CsvSource({\n    \"a\"\n})\n";
+            String method = "void test" + i + "(String value) {}";
+            source.append(
+                    ("@ParameterizedTest\n" + arguments + annotations(methodTags) + method)
+                            .indent(4));
+        }
+        return TestClass.parse(header.replaceAll(".*class (\\w+).*", "$1"), source + "}");
+    }
+
+    private static String annotations(String tags) {
+        return tags.replaceAll("(\\w+) ?", "@Tag(\"$1\")\n");
+    }
+
+    private static List<String> findLongProblems(List<TestClass> classes) {
+        var problems = new ArrayList<String>();
+        var longIntegrationMethods = new ArrayList<String>();
+        for (TestClass type : classes) {
+            for (TestClass.Method method : type.methods()) {
+                String name = type.name() + "." + method.name();
+                boolean hasReason = REASONS.stream().anyMatch(method.tags()::contains);
+                if (method.isLong() && !hasReason) {
+                    problems.add(name + " is long, but states no reason. Add a tag of " + REASONS);
+                }
+                if (!method.isLong() && hasReason) {
+                    problems.add(name + " states a reason, but is not long.");
+                }
+                if (method.isLong() && type.name().endsWith("IT")) longIntegrationMethods.add(name);
+            }
+        }
+        if (longIntegrationMethods.size() > LONG_INTEGRATION_METHODS_MAX) {
+            problems.add(
+                    "%d integration methods are long, and the limit is %d: %s"
+                            .formatted(
+                                    longIntegrationMethods.size(),
+                                    LONG_INTEGRATION_METHODS_MAX,
+                                    longIntegrationMethods));
+        }
+        return problems;
+    }
+
     static List<String> findProblems(String name, String source, Set<String> runByProfile) {
         var problems = new ArrayList<String>();
         boolean runByFailsafe = name.endsWith("IT") || name.endsWith("E2E");
@@ -78,7 +170,7 @@ class TiersTest {
                             + " to .ci/full.");
         }
         for (String tag : TAG.matcher(source).results().map(match -> match.group(1)).toList()) {
-            if (!Set.of("smoke", "long").contains(tag)) {
+            if (!Set.of("smoke", "long").contains(tag) && !REASONS.contains(tag)) {
                 problems.add(name + " has the unknown tag " + tag + ".");
             }
             if (tag.equals("smoke") && !runByFailsafe) {
@@ -100,13 +192,7 @@ class TiersTest {
 
     static List<Path> testSources() throws IOException {
         var sources = new ArrayList<Path>();
-        for (Path module : Repository.modules()) {
-            Path directory = module.resolve("src/test");
-            if (!Files.isDirectory(directory)) continue;
-            try (Stream<Path> files = Files.walk(directory)) {
-                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-            }
-        }
+        for (Path module : Repository.modules()) sources.addAll(TestClass.sourcesOf(module));
         return sources;
     }
 }
