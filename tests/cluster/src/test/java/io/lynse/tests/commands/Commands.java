@@ -1,0 +1,42 @@
+package io.lynse.tests.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.cli.LynseMain;
+import io.lynse.testkit.http.Api;
+
+import picocli.CommandLine;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs {@code lynse} commands against one server. They run in this JVM, which saves its start. */
+record Commands(Api api) {
+
+    /** Asserts that the command succeeds, and returns its standard output. */
+    String run(String... arguments) {
+        return run(0, arguments);
+    }
+
+    /** Asserts that the command fails, and returns its standard output. */
+    String runAndFail(String... arguments) {
+        return run(1, arguments);
+    }
+
+    private String run(int expectedExitCode, String... arguments) {
+        var out = new StringWriter();
+        var err = new StringWriter();
+        var all = new ArrayList<>(List.of(arguments));
+        all.add("--url=" + api.base());
+        int exitCode =
+                new CommandLine(new LynseMain())
+                        .setCaseInsensitiveEnumValuesAllowed(true)
+                        .setOut(new PrintWriter(out, true))
+                        .setErr(new PrintWriter(err, true))
+                        .execute(all.toArray(String[]::new));
+        assertThat(exitCode).as("%s: %s%s", all, out, err).isEqualTo(expectedExitCode);
+        return out.toString();
+    }
+}
