@@ -59,6 +59,8 @@ class HnswRecallIT {
 
     @ParameterizedTest
     @CsvSource({"HNSW-IP, FLOAT32", "HNSW-L2, FLOAT32", "HNSW-IP, FLOAT16", "HNSW-COS, FLOAT16"})
+    @Tag("long")
+    @Tag("repetitions")
     void keepsRecallOnTheSampleInOtherModes(String mode, ElementType elements) throws IOException {
         assertRecallThroughChanges(EmbeddingSet.sample(), mode, elements, 1_000, 500);
     }

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,14 +60,16 @@ class HnswRowsIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, K, 300, ROWS, 2 * ROWS})
-    void returnsKHitsOrAllRows(int k) {
+    @Test
+    void returnsKHitsOrAllRows() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-IP");
-            assertThat(engine.engine().search(id, nearest(hnsw.vector(), k)).size())
-                    .isEqualTo(Math.min(k, ROWS));
+            for (int k : new int[] {1, K, 300, ROWS, 2 * ROWS}) {
+                assertThat(engine.engine().search(id, nearest(hnsw.vector(), k)).size())
+                        .as("hits for k = %d", k)
+                        .isEqualTo(Math.min(k, ROWS));
+            }
         }
     }
 

@@ -79,7 +79,7 @@ class OperatorCommandsIT {
                 await().atMost(Server.TIMEOUT).until(() -> primaries(api, "second") == 1);
 
                 lynse.run("cluster", "drain", "second");
-                assertThat(primaries(api, "first")).isEqualTo(2);
+                await().atMost(Server.TIMEOUT).until(() -> primaries(api, "first") == 2);
             }
             // The command is refused until the cluster has noticed that the node is down.
             await().atMost(Server.TIMEOUT)
