@@ -83,6 +83,12 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
 
     /** Like {@link #coordinator(Path, Path)}, with additional Spring properties. */
     public static Server coordinator(Path clusterJson, Path cache, Map<String, ?> properties) {
+        return coordinator(clusterJson, cache, LEASE, properties);
+    }
+
+    /** Like {@link #coordinator(Path, Path, Map)}, with another lease duration. */
+    public static Server coordinator(
+            Path clusterJson, Path cache, Duration lease, Map<String, ?> properties) {
         int port = FreePorts.find(1).getFirst();
         Api api = api(LOOPBACK, port);
         ClusterConfig config = ClusterConfigFile.read(clusterJson);
@@ -93,7 +99,7 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
                         ApiKeys.NONE,
                         api.base(),
                         api.base(),
-                        LEASE,
+                        lease,
                         config.owners(),
                         TIMEOUT);
         var application =

@@ -39,6 +39,10 @@ import java.util.concurrent.CompletableFuture;
 class ReleasedClusterIT {
 
     private static final int LOCK_PORT = 8599;
+
+    /** The first coordinator waits this long for the lease of the released one to expire. */
+    private static final Duration LEASE = Duration.ofSeconds(5);
+
     private static final Set<String> METADATA_PATHS =
             Set.of("/show_collections", "/index_mode", "/list_vector_fields");
 
@@ -156,7 +160,8 @@ class ReleasedClusterIT {
 
     private Server startCoordinator(String cache) {
         Server coordinator =
-                Server.coordinator(tempDir.resolve("cluster.json"), tempDir.resolve(cache));
+                Server.coordinator(
+                        tempDir.resolve("cluster.json"), tempDir.resolve(cache), LEASE, Map.of());
         running.addFirst(coordinator);
         return coordinator;
     }
