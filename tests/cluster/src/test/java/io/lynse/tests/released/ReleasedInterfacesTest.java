@@ -48,8 +48,9 @@ import java.util.regex.Pattern;
  */
 class ReleasedInterfacesTest {
 
+    /** Matches the folder or the jar of a module, such as lynse-node or tools/cli. */
     private static final Pattern MODULE =
-            Pattern.compile(".*/(lynse-[a-z-]*[a-z])(/target/|-\\d).*");
+            Pattern.compile(".*/(?:lynse-|tools/)([a-z-]*[a-z])(/target/|-\\d).*");
 
     private static List<Class<?>> classes = List.of();
 
@@ -326,6 +327,6 @@ class ReleasedInterfacesTest {
      */
     private static String module(Class<?> type) {
         return MODULE.matcher(type.getProtectionDomain().getCodeSource().getLocation().getPath())
-                .replaceFirst("$1");
+                .replaceFirst("lynse-$1");
     }
 }
