@@ -178,22 +178,26 @@ class MetadataOutageIT {
         assertThat(directory.resolve("state.json").toFile().delete()).isTrue();
         List<NodeAddress> owners = cluster.inferredOwners();
         startCoordinator(owners);
-        awaitDatabaseListed("without a cache");
+        assertDatabaseListed("without a cache");
         assertGroupsServe(0, 1, 2);
 
         stopCoordinator();
         assertThat(directory.resolve("state.json").toFile().delete()).isTrue();
         cluster = ClusterConfig.NONE;
         startCoordinator(owners);
-        awaitDatabaseListed("no cluster.json either");
+        assertDatabaseListed("no cluster.json either");
         assertGroupsServe(0, 1, 2);
     }
 
-    private void awaitDatabaseListed(String description) {
-        await(description)
-                .atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(api().get("/list_databases").text()).contains("db"));
+    /** A busy machine can delay the answer, but the first answer must be complete. */
+    private void assertDatabaseListed(String description) {
+        var listed =
+                await(description)
+                        .atMost(TIMEOUT)
+                        .until(
+                                () -> api().get("/list_databases"),
+                                response -> response.status() != 503 && response.status() != 504);
+        assertThat(listed.text()).as(description).contains("db");
     }
 
     private void assertGroupsServe(int... groups) {

@@ -229,7 +229,7 @@ class DegradedGroupIT {
         awaitCaughtUp();
         assertThat(group().at("/replicas/0/state").asString()).isEqualTo("async");
         replica.stop();
-        write(1);
+        api.call("/upsert", row(1)); // a dead asynchronous replica must not fail even one attempt
         replica.start();
         awaitCaughtUp();
 
@@ -251,14 +251,19 @@ class DegradedGroupIT {
         replica.start();
     }
 
-    /** Retries, because the request timeout is short. */
+    /** Retries while the group is unavailable, because the request timeout is short. */
     private void write(long id) {
-        Map<String, Object> row =
-                rows(Map.of("ids", List.of(id), "vectors", List.of(List.of(id + 1, 0))));
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(() -> api.call("/upsert", row));
+        var written =
+                await().atMost(TIMEOUT)
+                        .pollDelay(Duration.ZERO)
+                        .until(
+                                () -> api.post("/upsert", row(id)),
+                                response -> response.status() != 503 && response.status() != 504);
+        assertThat(written.status()).as(written.text()).isEqualTo(200);
+    }
+
+    private Map<String, Object> row(long id) {
+        return rows(Map.of("ids", List.of(id), "vectors", List.of(List.of(id + 1, 0))));
     }
 
     private void awaitInSync() {
