@@ -31,8 +31,11 @@ public final class FormatLevel {
      */
     public static final int LOG_LIFECYCLE = 6;
 
+    /** Also multivectors, scorers, and filters with value sets, polygons or analyzed text. */
+    public static final int SCORERS = 7;
+
     /** The level of this build. */
-    public static final int LATEST = LOG_LIFECYCLE;
+    public static final int LATEST = SCORERS;
 
     private FormatLevel() {}
 }

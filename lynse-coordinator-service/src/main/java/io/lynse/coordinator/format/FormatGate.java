@@ -231,6 +231,8 @@ public final class FormatGate {
             case FormatLevel.CLUSTER_SETTINGS -> "log settings in the metadata";
             case FormatLevel.LOG_LIFECYCLE ->
                     "log deletion, retention rules, saved queries, lookup tables and text analysis";
+            case FormatLevel.SCORERS ->
+                    "multivectors, scorers, and filters with value sets, polygons or analyzed text";
             case FormatLevel.ROW_CHANGES ->
                     "row updates, typed filters, IDF weights, aliases and collection properties";
             default -> "text search, attached vectors, blobs and paged reads";
