@@ -3,10 +3,12 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
+import io.lynse.storage.log.LogSettings;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.DiskWatcher;
 import io.lynse.testkit.disk.InterceptingFileSystem;
@@ -16,10 +18,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests what writers receive after an fsync of the write-ahead log has failed. */
 class FailedFsyncIT {
+
+    /**
+     * An idle log fsyncs a marker. That fsync must not receive the failure that is meant for a
+     * write.
+     */
+    private static final LogSettings WITHOUT_IDLE_MARKER =
+            new LogSettings(
+                    LogSettings.DEFAULT.segmentBytes(),
+                    LogSettings.DEFAULT.frameBytesMax(),
+                    LogSettings.DEFAULT.pendingBytesMax(),
+                    Duration.ofDays(1));
 
     @TempDir Path directory;
 
@@ -36,7 +50,8 @@ class FailedFsyncIT {
                     return true;
                 };
         CollectionId id;
-        try (var engine = new TestEngine(InterceptingFileSystem.path(directory, disk))) {
+        var settings = EngineSettings.of(InterceptingFileSystem.path(directory, disk));
+        try (var engine = new TestEngine(settings, WITHOUT_IDLE_MARKER, FlushObserver.NONE)) {
             id = engine.create("c");
             engine.add(id, Ids.of(1), new float[] {1});
             failNextSync.set(true);
