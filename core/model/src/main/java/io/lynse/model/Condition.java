@@ -3,6 +3,8 @@ package io.lynse.model;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A filter on the fields of a row, as the client sent it in {@code where}. The node that holds the
  * rows parses it.
@@ -28,7 +30,14 @@ public record Condition(String text) {
      * Returns the {@link FormatLevel} that a member needs to apply an entry with this condition.
      */
     public int formatLevel() {
-        return TypedOperator.isCalledIn(text) ? FormatLevel.ROW_CHANGES : FormatLevel.ATTACHMENTS;
+        return TypedOperator.callsIn(text).stream()
+                .mapToInt(TypedOperator::formatLevel)
+                .reduce(FormatLevel.ATTACHMENTS, Math::max);
+    }
+
+    /** Returns the level that a call needs, given its own level and its optional condition. */
+    public static int formatLevel(int callLevel, @Nullable Condition where) {
+        return where == null ? callLevel : Math.max(callLevel, where.formatLevel());
     }
 
     private static LynseException invalid(String reason) {

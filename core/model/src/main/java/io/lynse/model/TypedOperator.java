@@ -2,14 +2,17 @@ package io.lynse.model;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The filter functions that need {@link FormatLevel#ROW_CHANGES}. The engine defines their meaning.
- * They are listed here so that a coordinator can detect them without a parser.
+ * The filter functions that need {@link FormatLevel#ROW_CHANGES} or a later level. The engine
+ * defines their meaning. They are listed here so that a coordinator can detect them without a
+ * parser.
  */
 public enum TypedOperator {
     ANY_IN,
@@ -33,23 +36,39 @@ public enum TypedOperator {
     private static final Map<String, TypedOperator> BY_NAME =
             Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Enum::name, each -> each));
 
+    private final int formatLevel;
+
+    TypedOperator() {
+        this(FormatLevel.ROW_CHANGES);
+    }
+
+    TypedOperator(int formatLevel) {
+        this.formatLevel = formatLevel;
+    }
+
+    /** Returns the first {@link FormatLevel} that has this operator. */
+    public int formatLevel() {
+        return formatLevel;
+    }
+
     /** Returns the operator with this name in any case, or null if there is none. */
     public static @Nullable TypedOperator named(String name) {
         return BY_NAME.get(name.toUpperCase(Locale.ROOT));
     }
 
     /**
-     * Returns whether a filter calls one of the operators. The result is exact for a valid filter:
+     * Returns the operator of each call in a filter. The result is exact for a valid filter:
      * strings, quoted names and fields with the name of an operator do not count.
      */
-    static boolean isCalledIn(String filter) {
+    static List<TypedOperator> callsIn(String filter) {
+        var calls = new ArrayList<TypedOperator>();
         int at = 0;
         while (at < filter.length()) {
             int first = filter.codePointAt(at);
             if (first == '\'' || first == '"') {
                 // A doubled quote ends one quoted run and starts the next.
                 int end = filter.indexOf(first, at + 1);
-                if (end < 0) return false;
+                if (end < 0) break;
                 at = end + 1;
             } else if (isNamePart(first)) {
                 int start = at;
@@ -58,14 +77,15 @@ public enum TypedOperator {
                 }
                 int end = at;
                 while (at < filter.length() && filter.charAt(at) <= ' ') at++;
-                if (filter.startsWith("(", at) && named(filter.substring(start, end)) != null) {
-                    return true;
+                if (filter.startsWith("(", at)
+                        && named(filter.substring(start, end)) instanceof TypedOperator called) {
+                    calls.add(called);
                 }
             } else {
                 at++;
             }
         }
-        return false;
+        return calls;
     }
 
     /** Outside quotes, a valid filter has non-ASCII characters only in names. */

@@ -143,11 +143,13 @@ public final class EntryWire {
     }
 
     /**
-     * Returns the entry type for a delete by filter. A filter with typed operators has its own
-     * type, so that an older release refuses the log instead of skipping the entry.
+     * Returns the entry type for a delete by filter. Each format level of filters has its own type,
+     * so that an older release refuses the log instead of skipping the entry.
      */
     public static EntryType deleteMatchingType(Condition where) {
-        return where.formatLevel() < FormatLevel.ROW_CHANGES
+        int level = where.formatLevel();
+        if (level >= FormatLevel.SCORERS) return EntryType.DELETE_MATCHING_V2;
+        return level < FormatLevel.ROW_CHANGES
                 ? EntryType.DELETE_MATCHING
                 : EntryType.DELETE_MATCHING_TYPED;
     }

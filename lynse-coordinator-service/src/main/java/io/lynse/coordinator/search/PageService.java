@@ -7,6 +7,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.ReadContext;
@@ -54,6 +55,7 @@ public final class PageService {
             RequestMemory memory,
             ReadContext context,
             Deadline deadline) {
+        requireFilterLevel(collection, request.scope());
         List<ShardGroupId> targets = collection.table().groups();
         var merge = new PageMerge(request, targets.size());
         for (List<PageMerge.Fetch> fetches = merge.nextFetches();
@@ -102,6 +104,7 @@ public final class PageService {
 
     public long count(
             CollectionImage collection, RowScope scope, ReadContext context, Deadline deadline) {
+        requireFilterLevel(collection, scope);
         List<Long> counts =
                 groups.allOrThrow(
                         collection.table().groups(),
@@ -163,6 +166,11 @@ public final class PageService {
                                                                 limit,
                                                                 attempt)));
         return keys.stream().flatMap(List::stream).sorted(UTF8_ORDER).limit(limit).toList();
+    }
+
+    private void requireFilterLevel(CollectionImage collection, RowScope scope) {
+        int level = Condition.formatLevel(FormatLevel.ATTACHMENTS, scope.where());
+        for (ShardGroupId group : collection.table().groups()) gate.requireForReads(level, group);
     }
 
     private static AttemptTimeouts timeouts(RowScope scope) {

@@ -43,6 +43,7 @@ public final class ValueService {
         List<ValueCount> counts =
                 readAll(
                         collection,
+                        where,
                         memory,
                         context,
                         deadline,
@@ -72,6 +73,7 @@ public final class ValueService {
         List<OrderedId> rows =
                 readAll(
                         collection,
+                        where,
                         memory,
                         context,
                         deadline,
@@ -90,15 +92,17 @@ public final class ValueService {
 
     private <T> List<T> readAll(
             CollectionImage collection,
+            @Nullable Condition where,
             RequestMemory memory,
             ReadContext context,
             Deadline deadline,
             GroupCalls.ReadAttempt<List<T>> attempt) {
+        int level = Condition.formatLevel(FormatLevel.ROW_CHANGES, where);
         List<List<T>> results =
                 groups.allOrThrow(
                         collection.table().groups(),
                         group -> {
-                            gate.requireForReads(FormatLevel.ROW_CHANGES, group);
+                            gate.requireForReads(level, group);
                             // Hold the memory, because in-flight reads can outlive an abandoned
                             // request.
                             return memory.whileRetained(

@@ -7,6 +7,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
@@ -76,7 +77,8 @@ record WholeRowRead(
     }
 
     private List<WholeRow> read(ShardGroupId group, WholeRowRequest.Selection selection) {
-        gate.requireForReads(FormatLevel.ROW_CHANGES, group);
+        Condition where = selection instanceof WholeRowRequest.Scan scan ? scan.where() : null;
+        gate.requireForReads(Condition.formatLevel(FormatLevel.ROW_CHANGES, where), group);
         AttemptTimeouts timeouts =
                 switch (selection) {
                     case WholeRowRequest.ById(Ids ids) when ids.size() <= ReadService.FEW_ROWS ->

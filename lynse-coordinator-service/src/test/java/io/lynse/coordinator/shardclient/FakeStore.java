@@ -148,7 +148,7 @@ final class FakeStore {
                     new Request(
                             AttachVectors.parseFrom(body).getWriteId(),
                             AttachVectors.parseFrom(body).getRequestDigest());
-            case DELETE_MATCHING, DELETE_MATCHING_TYPED ->
+            case DELETE_MATCHING, DELETE_MATCHING_TYPED, DELETE_MATCHING_V2 ->
                     new Request(DeleteMatching.parseFrom(body).getWriteId(), 0);
             case WRITE_BLOB -> new Request(WriteBlob.parseFrom(body).getWriteId(), 0);
             case DELETE_BLOB -> new Request(DeleteBlob.parseFrom(body).getWriteId(), 0);
@@ -219,7 +219,7 @@ final class FakeStore {
                 collection(attach.head().getCollectionId()).attach(attach.batch());
                 out.setChanged(changed(attach.batch().ids().size()));
             }
-            case DELETE_MATCHING, DELETE_MATCHING_TYPED -> {
+            case DELETE_MATCHING, DELETE_MATCHING_TYPED, DELETE_MATCHING_V2 -> {
                 var delete = DeleteMatching.parseFrom(body);
                 out.setChanged(
                         changed(

@@ -8,6 +8,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.AttachmentRules;
 import io.lynse.model.attachment.VectorField;
@@ -51,7 +52,13 @@ final class AttachmentEntries {
         var delete = DeleteMatching.parseFrom(payload.duplicate());
         var where = new Condition(delete.getWhere());
         // An older coordinator does not check that every member can apply such a filter.
-        if (type == EntryType.DELETE_MATCHING && EntryWire.deleteMatchingType(where) != type) {
+        int levelMax =
+                switch (type) {
+                    case DELETE_MATCHING -> FormatLevel.ATTACHMENTS;
+                    case DELETE_MATCHING_TYPED -> FormatLevel.ROW_CHANGES;
+                    default -> FormatLevel.SCORERS;
+                };
+        if (where.formatLevel() > levelMax) {
             throw new LynseException(
                     LynseError.invalid(
                             "where",

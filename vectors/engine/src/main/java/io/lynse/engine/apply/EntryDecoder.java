@@ -192,7 +192,7 @@ public final class EntryDecoder {
                 yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
             case ATTACH_VECTORS -> AttachmentEntries.attachVectors(payload);
-            case DELETE_MATCHING, DELETE_MATCHING_TYPED ->
+            case DELETE_MATCHING, DELETE_MATCHING_TYPED, DELETE_MATCHING_V2 ->
                     AttachmentEntries.deleteMatching(type, payload);
             case DEFINE_VECTOR_FIELD -> AttachmentEntries.defineVectorField(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
