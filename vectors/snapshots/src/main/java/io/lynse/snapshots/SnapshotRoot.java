@@ -2,13 +2,18 @@ package io.lynse.snapshots;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.CollectionName;
 import io.lynse.model.Names;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /** The directory below which all snapshots and exports must lie. It is created on first use. */
 public final class SnapshotRoot {
@@ -21,6 +26,27 @@ public final class SnapshotRoot {
     /** Returns the root for the limited keys of a database, which must not reach other files. */
     public SnapshotRoot forLimitedKeys(String database) {
         return new SnapshotRoot(root.resolve("limited-keys").resolve(Names.database(database)));
+    }
+
+    /** Returns the root for the keys that reach a collection, but not its whole database. */
+    public SnapshotRoot forLimitedKeys(CollectionName name) {
+        return new SnapshotRoot(
+                root.resolve("limited-collections")
+                        .resolve(name.database())
+                        .resolve(directoryOf(name.collection())));
+    }
+
+    /** A name can be too long for a directory, or have letters that the file system lacks. */
+    private static String directoryOf(String collection) {
+        if (collection.matches("[A-Za-z0-9._-]{1,128}")) return collection;
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(collection.getBytes(StandardCharsets.UTF_8));
+            return "sha256=" + HexFormat.of().formatHex(hash);
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every Java runtime provides SHA-256", missing);
+        }
     }
 
     /**

@@ -27,6 +27,7 @@ public final class SnapshotService {
 
     private final Backend backend;
     private final CatalogOperations catalog;
+    private final CatalogOperations markers;
     private final BackendCalls calls;
     private final SnapshotSettings settings;
     private final Function<Object, byte[]> json;
@@ -35,16 +36,20 @@ public final class SnapshotService {
     /**
      * Creates the service.
      *
+     * @param markers a catalog without the limits of the caller's key, which need not list the
+     *     collections that mark a restore
      * @param json encodes a row of an export as the API's responses do
      */
     public SnapshotService(
             Backend backend,
+            CatalogOperations markers,
             BackendCalls calls,
             SnapshotSettings settings,
             Function<Object, byte[]> json) {
         this.json = json;
         this.backend = backend;
         this.catalog = backend.catalog();
+        this.markers = markers;
         this.calls = calls;
         this.settings = settings;
     }
@@ -104,8 +109,8 @@ public final class SnapshotService {
 
     private void requireComplete(CollectionName name) {
         RestoreMarker.requireComplete(catalog.describeCollection(name));
-        RestoreMarker.ofDatabase(catalog, name.database()).requireAbsent();
-        RestoreMarker.ofCollection(catalog, name).requireAbsent();
+        RestoreMarker.ofDatabase(markers, name.database()).requireAbsent();
+        RestoreMarker.ofCollection(markers, name).requireAbsent();
     }
 
     public void restoreCollection(CollectionName name, SnapshotLocation from, boolean overwrite) {
@@ -139,7 +144,7 @@ public final class SnapshotService {
                     CollectionSource source = files.get();
                     verify(source, from);
                     requireReplaceable(name, overwrite); // verification can take minutes
-                    RestoreMarker marker = RestoreMarker.ofCollection(catalog, name);
+                    RestoreMarker marker = RestoreMarker.ofCollection(markers, name);
                     marker.create(calls.deadline());
                     try {
                         new CollectionLoader(backend, calls, name, source).load();

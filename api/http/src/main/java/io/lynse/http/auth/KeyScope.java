@@ -1,6 +1,7 @@
 package io.lynse.http.auth;
 
 import io.lynse.http.error.HttpRejection;
+import io.lynse.model.CollectionName;
 import io.lynse.query.api.NamePatterns;
 
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,10 +17,11 @@ import java.util.stream.Stream;
  * The data that a key can reach.
  *
  * @param limits empty for an unlimited key; a limited key reaches nothing of a kind that is absent
+ * @param collections the collections in each of the key's databases, or null for all of them
  */
-public record KeyScope(Map<Kind, NamePatterns> limits) {
-    static final KeyScope UNLIMITED = new KeyScope(Map.of());
-    static final KeyScope NOTHING = new KeyScope(Map.of(Kind.DATABASE, NamePatterns.NONE));
+public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatterns collections) {
+    static final KeyScope UNLIMITED = new KeyScope(Map.of(), null);
+    static final KeyScope NOTHING = new KeyScope(Map.of(Kind.DATABASE, NamePatterns.NONE), null);
 
     /** A kind of named data. */
     public enum Kind {
@@ -50,48 +53,79 @@ public record KeyScope(Map<Kind, NamePatterns> limits) {
     }
 
     public KeyScope {
+        if (collections != null && !limits.containsKey(Kind.DATABASE))
+            throw new IllegalArgumentException(
+                    "collections= needs databases=, which lists the databases of the collections");
         limits = Map.copyOf(limits);
     }
 
+    /** Returns whether a word of the keys file is a list of names. */
+    static boolean isList(String word) {
+        return Kind.limitedBy(word) != null || listsCollections(word);
+    }
+
+    private static boolean listsCollections(String word) {
+        return word.toLowerCase(Locale.ROOT).startsWith(CollectionPatterns.PREFIX);
+    }
+
     /**
-     * Parses words such as {@code databases=shop streams=shop-*,web}.
+     * Parses words such as {@code databases=shop collections=a streams=shop-*,web}.
      *
      * @throws IllegalArgumentException if a word is invalid; the message omits the word, which can
      *     be a misplaced key
      */
     static KeyScope parse(String text) {
         var limits = new EnumMap<Kind, NamePatterns>(Kind.class);
+        CollectionPatterns collections = null;
         for (String word : text.split("(?U)\\s+", -1)) {
             if (word.isEmpty()) continue;
             Kind kind = Kind.limitedBy(word);
-            if (kind == null)
-                throw new IllegalArgumentException(
-                        "expected NAME ROLES KEY, followed only by databases=, streams=, lookups="
-                                + " or queries= with a list that has no spaces, or by"
-                                + " requests_per_second=, concurrent_queries= or"
-                                + " ingest_bytes_per_second=");
-            if (limits.containsKey(kind))
-                throw new IllegalArgumentException(
-                        kind.prefix + " appears twice; separate patterns with commas");
-            try {
+            if (kind != null) {
+                if (limits.containsKey(kind)) throw repeated(kind.prefix);
                 limits.put(
                         kind,
-                        NamePatterns.parse(kind.normalize(word.substring(kind.prefix.length()))));
-            } catch (IllegalArgumentException invalid) {
+                        parseList(
+                                kind.prefix,
+                                word,
+                                list -> NamePatterns.parse(kind.normalize(list))));
+            } else if (listsCollections(word)) {
+                if (collections != null) throw repeated(CollectionPatterns.PREFIX);
+                collections = parseList(CollectionPatterns.PREFIX, word, CollectionPatterns::parse);
+            } else {
                 throw new IllegalArgumentException(
-                        kind.prefix + " has an invalid list of patterns: " + invalid.getMessage(),
-                        invalid);
+                        "expected NAME ROLES KEY, followed only by databases=, collections=,"
+                                + " streams=, lookups= or queries= with a list that has no spaces,"
+                                + " or by requests_per_second=, concurrent_queries= or"
+                                + " ingest_bytes_per_second=");
             }
         }
-        return new KeyScope(limits);
+        return new KeyScope(limits, collections);
+    }
+
+    private static IllegalArgumentException repeated(String prefix) {
+        return new IllegalArgumentException(
+                prefix + " appears twice; separate patterns with commas");
+    }
+
+    private static <T> T parseList(String prefix, String word, Function<String, T> parser) {
+        try {
+            return parser.apply(word.substring(prefix.length()));
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(
+                    prefix + " has an invalid list of patterns: " + invalid.getMessage(), invalid);
+        }
     }
 
     /** Returns the text that {@link #parse} reads. Equal scopes have equal texts. */
     String text() {
-        return Stream.of(Kind.values())
-                .filter(limits::containsKey)
-                .map(kind -> kind.prefix + names(kind).text())
-                .collect(Collectors.joining(" "));
+        String lists =
+                Stream.of(Kind.values())
+                        .filter(limits::containsKey)
+                        .map(kind -> kind.prefix + names(kind).text())
+                        .collect(Collectors.joining(" "));
+        return collections == null
+                ? lists
+                : lists + " " + CollectionPatterns.PREFIX + collections.text();
     }
 
     public boolean isLimited() {
@@ -117,5 +151,38 @@ public record KeyScope(Map<Kind, NamePatterns> limits) {
     public void require(Kind kind, String name) {
         String reason = refusal(kind, name);
         if (reason != null) throw new HttpRejection(403, "forbidden", reason);
+    }
+
+    /** Returns whether the key reaches only some collections of its databases. */
+    public boolean limitsCollections() {
+        return collections != null;
+    }
+
+    /** Returns whether the key may use the name of a collection or an alias. */
+    public boolean allows(CollectionName name) {
+        return allows(Kind.DATABASE, name.database())
+                && (collections == null || collections.matches(name.collection()));
+    }
+
+    /** Throws {@link HttpRejection} with status 403 if a name is outside the scope. */
+    public void require(CollectionName name) {
+        if (allows(name)) return;
+        require(Kind.DATABASE, name.database());
+        throw new HttpRejection(
+                403,
+                "forbidden",
+                "The API key has no access to the collection or alias '%s'. Use another key, or add the name to collections= in the keys file."
+                        .formatted(name.collection()));
+    }
+
+    /** Throws {@link HttpRejection} with status 403 unless the key reaches a whole database. */
+    public void requireWholeDatabase(String database) {
+        require(Kind.DATABASE, database);
+        if (collections == null) return;
+        throw new HttpRejection(
+                403,
+                "forbidden",
+                "The request covers the whole database '%s', but the API key is limited to some collections. Use a key without collections=."
+                        .formatted(database));
     }
 }

@@ -119,7 +119,7 @@ final class NamedKeys {
     }
 
     private static String hashOfEntry(String where, String key) {
-        if (KeyScope.Kind.limitedBy(key) != null || KeyQuota.Kind.limitedBy(key) != null) {
+        if (KeyScope.isList(key) || KeyQuota.Kind.limitedBy(key) != null) {
             throw new IllegalArgumentException(where + "the key is missing before its limits");
         }
         String lowerCase = key.toLowerCase(Locale.ROOT);

@@ -39,11 +39,7 @@ public final class InventoryController {
         KeyScope scope = Caller.scope();
         var collections =
                 inventory.list(Deadline.after(TIMEOUT)).stream()
-                        .filter(
-                                overview ->
-                                        scope.allows(
-                                                KeyScope.Kind.DATABASE,
-                                                overview.info().name().database()))
+                        .filter(overview -> scope.allows(overview.info().name()))
                         .sorted(Comparator.comparing(overview -> overview.info().name(), ORDER))
                         .map(CollectionOverview::toJson)
                         .toList();

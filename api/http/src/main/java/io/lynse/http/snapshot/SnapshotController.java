@@ -40,7 +40,7 @@ final class SnapshotController {
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.LONG_RUNNING})
     Envelope snapshotCollection(JsonObject body) {
         CollectionName name = body.collection();
-        SnapshotLocation target = root(body).locate("snapshot", body.text("snapshot_path"));
+        SnapshotLocation target = root(name).locate("snapshot", body.text("snapshot_path"));
         service.snapshotCollection(name, target);
         context.audit("snapshot_collection", name.database(), name.collection());
         return Envelope.of(name).with(target.field(), target.given());
@@ -53,7 +53,7 @@ final class SnapshotController {
     @Destructive(members = {"database_name", "collection_name", "snapshot_path", "overwrite"})
     Envelope restoreCollection(JsonObject body) {
         CollectionName name = body.unresolvedCollection();
-        SnapshotLocation source = root(body).locate("snapshot", body.text("snapshot_path"));
+        SnapshotLocation source = root(name).locate("snapshot", body.text("snapshot_path"));
         service.restoreCollection(name, source, body.flag("overwrite", false));
         context.audit("restore_collection", name.database(), name.collection());
         return Envelope.of(name).with(source.field(), source.given());
@@ -65,7 +65,7 @@ final class SnapshotController {
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.LONG_RUNNING})
     Envelope exportCollection(JsonObject body) {
         CollectionName name = body.collection();
-        SnapshotLocation target = root(body).locate("export", body.text("export_path"));
+        SnapshotLocation target = root(name).locate("export", body.text("export_path"));
         service.exportCollection(name, target);
         context.audit("export_collection", name.database(), name.collection());
         return Envelope.of(name).with(target.field(), target.given());
@@ -78,7 +78,7 @@ final class SnapshotController {
     @Destructive(members = {"database_name", "collection_name", "export_path", "overwrite"})
     Envelope importCollection(JsonObject body) {
         CollectionName name = body.unresolvedCollection();
-        SnapshotLocation source = root(body).locate("export", body.text("export_path"));
+        SnapshotLocation source = root(name).locate("export", body.text("export_path"));
         service.importCollection(name, source, body.flag("overwrite", false));
         context.audit("import_collection", name.database(), name.collection());
         return Envelope.of(name).with(source.field(), source.given());
@@ -90,7 +90,7 @@ final class SnapshotController {
             traits = {Trait.SCOPED, Trait.LEADER_ONLY, Trait.LONG_RUNNING})
     Envelope snapshotDatabase(JsonObject body) {
         String name = body.database();
-        SnapshotLocation target = root(body).locate("snapshot", body.text("snapshot_path"));
+        SnapshotLocation target = root(name).locate("snapshot", body.text("snapshot_path"));
         List<String> omitted = service.omittedAliases(name);
         service.snapshotDatabase(name, target);
         context.audit("snapshot_database", name, null);
@@ -105,17 +105,22 @@ final class SnapshotController {
     @Destructive(members = {"database_name", "snapshot_path", "overwrite"})
     Envelope restoreDatabase(JsonObject body) {
         String name = body.database();
-        SnapshotLocation source = root(body).locate("snapshot", body.text("snapshot_path"));
+        SnapshotLocation source = root(name).locate("snapshot", body.text("snapshot_path"));
         service.restoreDatabase(name, source, body.flag("overwrite", false));
         context.audit("restore_database", name, null);
         return Envelope.ofDatabase(name).with(source.field(), source.given());
     }
 
     /** A limited key could otherwise restore the snapshot of another database into its own. */
-    private SnapshotRoot root(JsonObject body) {
+    private SnapshotRoot root(String database) {
         KeyScope scope = Caller.scope();
-        if (!scope.isLimited()) return root;
-        scope.require(KeyScope.Kind.DATABASE, body.database());
-        return root.forLimitedKeys(body.database());
+        scope.requireWholeDatabase(database);
+        return scope.isLimited() ? root.forLimitedKeys(database) : root;
+    }
+
+    private SnapshotRoot root(CollectionName name) {
+        KeyScope scope = Caller.scope();
+        scope.require(name);
+        return scope.limitsCollections() ? root.forLimitedKeys(name) : root(name.database());
     }
 }

@@ -8,6 +8,7 @@ import io.lynse.snapshots.SnapshotRoot;
 import io.lynse.snapshots.SnapshotService;
 import io.lynse.snapshots.SnapshotSettings;
 
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -16,9 +17,12 @@ import org.springframework.context.annotation.Configuration;
 public class SnapshotRoutes {
     @Bean
     SnapshotService snapshotService(
-            RouteContext routeContext, Backend backend, SnapshotSettings settings) {
+            RouteContext routeContext,
+            Backend backend,
+            @Qualifier("backend") Backend unscoped,
+            SnapshotSettings settings) {
         var calls = new BackendCalls(routeContext.requestTimeout(), settings.memories());
-        return new SnapshotService(backend, calls, settings, JsonOut::encode);
+        return new SnapshotService(backend, unscoped.catalog(), calls, settings, JsonOut::encode);
     }
 
     @Bean

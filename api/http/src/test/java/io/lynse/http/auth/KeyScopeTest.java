@@ -3,11 +3,14 @@ package io.lynse.http.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.model.CollectionName;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
 import java.util.Objects;
 
 class KeyScopeTest {
@@ -35,6 +38,37 @@ class KeyScopeTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    databases=shop                              | a         | true
+                    databases=other collections=*               | a         | false
+                    databases=shop collections=                 | a         | false
+                    databases=shop collections=a,b-*            | b-1       | true
+                    databases=shop collections=a,b-*            | ab-1      | false
+                    databases=shop COLLECTIONS=a                | A         | false
+                    databases=shop collections=a*b*b            | ab        | false
+                    databases=shop collections=a*b*b            | a-b-b     | true
+                    databases=shop collections=a.b              | a-b       | false
+                    databases=shop collections=%61%2Db          | a-b       | true
+                    """)
+    void aListOfCollectionsNarrowsTheDatabases(String limits, String name, boolean allowed) {
+        assertThat(grant(limits).scope().allows(new CollectionName("shop", name)))
+                .isEqualTo(allowed);
+    }
+
+    @Test
+    void patternsExpressAnyCollectionName() {
+        var patterns = CollectionPatterns.parse("Company%20*,知识*,a%2Cb;c+d,100%25");
+
+        assertThat(List.of("Company Docs", "知识库", "a,b;c+d", "100%")).allMatch(patterns::matches);
+        assertThat(List.of("Company", "知", "a", "a,b;c d", "100%25")).noneMatch(patterns::matches);
+        assertThat(patterns.text()).matches("[!-:<-~]+");
+        assertThat(CollectionPatterns.parse(patterns.text())).isEqualTo(patterns);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "KEY stream=a",
@@ -43,6 +77,14 @@ class KeyScopeTest {
                 "KEY streams=a?",
                 "KEY streams = a",
                 "KEY KEY",
+                "KEY collections=a",
+                "KEY databases=a collections=a collections=b",
+                "KEY databases=a collections=Company Docs",
+                "KEY databases=a collections=a/b",
+                "KEY databases=a collections=a,",
+                "KEY databases=a collections=%KEY",
+                "KEY databases=a collections=%FF",
+                "collections=a-name-as-long-as-a-key",
                 "streams=a KEY",
                 "streams=a-name-as-long-as-a-key"
             })
@@ -54,7 +96,7 @@ class KeyScopeTest {
 
     @Test
     void aDelegationKeepsTheScopeInAFormThatOlderReleasesReject() {
-        KeyGrant grant = grant("databases=a,b* streams=c");
+        KeyGrant grant = grant("databases=a,b* streams=c collections=x;y%20*,知");
         String delegation =
                 ScopedValue.where(Caller.CURRENT, new Caller(grant, "::1"))
                         .call(Caller::delegation);
@@ -76,6 +118,8 @@ class KeyScopeTest {
         assertThat(ForwardedKey.authenticate(header, _ -> grant("databases=b,a")).name())
                 .isEqualTo("app");
         assertThat(ForwardedKey.authenticate(header, _ -> grant(""))).isEqualTo(KeyGrant.WRONG_KEY);
+        assertThat(ForwardedKey.authenticate(header, _ -> grant("databases=a,b collections=c")))
+                .isEqualTo(KeyGrant.WRONG_KEY);
         assertThat(ForwardedKey.authenticate("Scoped x", _ -> grant("")))
                 .isEqualTo(KeyGrant.WRONG_KEY);
     }

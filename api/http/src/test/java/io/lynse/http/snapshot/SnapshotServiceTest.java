@@ -528,6 +528,7 @@ class SnapshotServiceTest {
                         RequestMemory::unbounded);
         return new SnapshotService(
                 backend,
+                backend.catalog(),
                 new BackendCalls(Duration.ofHours(1), settings.memories()),
                 settings,
                 JsonOut::encode);

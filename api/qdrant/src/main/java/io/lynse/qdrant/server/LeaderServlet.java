@@ -7,6 +7,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;
+import io.lynse.http.scope.ScopedBackend;
 import io.lynse.qdrant.api.QdrantApi;
 
 import jakarta.servlet.http.HttpServlet;
@@ -27,7 +28,8 @@ public final class LeaderServlet extends HttpServlet {
 
     private LeaderServlet(Backend backend, RouteContext context) {
         this.context = context;
-        this.api = SingletonSupplier.of(() -> new QdrantApi(backend, context));
+        // The limits of a forwarded key also apply on a leader that has no keys file.
+        this.api = SingletonSupplier.of(() -> new QdrantApi(ScopedBackend.of(backend), context));
     }
 
     /** Returns the route that every coordinator must have, because any of them can lead. */

@@ -42,6 +42,7 @@ class KeyScopesE2E {
                     Server standby = coordinator(config, "standby", ports.subList(3, 6))) {
                 new ScopeChecks(standby).run();
                 QdrantScopeChecks.run(standby, ports.get(4), ports.get(5));
+                CollectionScopeChecks.run(standby, ports.get(4), ports.get(5));
 
                 Files.writeString(
                         directory.resolve("leader.keys"), "team admin " + ScopeChecks.LIMITED);
@@ -72,6 +73,8 @@ class KeyScopesE2E {
                     seed.join(directory, "joined", EqualNode.keys(NODE, keysFile("joined")))) {
                 new ScopeChecks(serving(joined.server())).run();
                 QdrantScopeChecks.run(
+                        joined.server(), joined.qdrantRestPort(), joined.qdrantGrpcPort());
+                CollectionScopeChecks.run(
                         joined.server(), joined.qdrantRestPort(), joined.qdrantGrpcPort());
             }
         }

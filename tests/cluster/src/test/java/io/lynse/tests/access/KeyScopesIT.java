@@ -46,6 +46,7 @@ class KeyScopesIT {
             new ScopeChecks(node).run();
             checkPinOfBackup(node, directory.resolve("node/catalog.pinned"));
             QdrantScopeChecks.run(node, ports.get(1), ports.get(2));
+            CollectionScopeChecks.run(node, ports.get(1), ports.get(2));
             assertThat(exportOverGrpc(ports.get(3), ScopeChecks.MINE)).isEmpty();
             assertThatThrownBy(() -> exportOverGrpc(ports.get(3), ScopeChecks.HIDDEN))
                     .hasMessageContaining("no access to the stream");

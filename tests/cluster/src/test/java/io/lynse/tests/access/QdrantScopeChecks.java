@@ -104,6 +104,11 @@ final class QdrantScopeChecks {
         }
     }
 
+    static Status.Code statusOverGrpc(QdrantChannel grpc, String key, ScopeRequest request) {
+        return grpc.status(
+                Objects.requireNonNull(routeOf(request).operation()), key, toProtobuf(request));
+    }
+
     private static RestRoute routeOf(ScopeRequest request) {
         return RestRoutes.all().stream()
                 .filter(

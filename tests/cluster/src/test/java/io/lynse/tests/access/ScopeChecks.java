@@ -38,13 +38,15 @@ final class ScopeChecks {
     static final String UNLIMITED = "unlimited-key-0123456789";
     static final String LIMITED = "limited-key-0123456789";
     static final String QDRANT = "qdrant-key-0123456789";
+    static final String TENANT = "tenant-key-0123456789";
     static final String KEYS =
             """
             operator admin %s
             team     admin %s databases=mi* streams=mine,other-* lookups=mine queries=mine
             points   admin %s databases=qdrant
+            tenant   admin %s databases=qdrant collections=items,own-*
             """
-                    .formatted(UNLIMITED, LIMITED, QDRANT);
+                    .formatted(UNLIMITED, LIMITED, QDRANT, TENANT);
 
     static final String MINE = "mine";
     static final String HIDDEN = "payroll";
