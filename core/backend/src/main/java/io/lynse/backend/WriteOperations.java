@@ -60,4 +60,11 @@ public interface WriteOperations {
             @Nullable IdempotencyKey key,
             RequestMemory memory,
             Deadline deadline);
+
+    /**
+     * Returns whether every member that stores a collection can apply a {@link RowChange.Sequence}.
+     */
+    default boolean acceptsSequences(CollectionName name) {
+        return true;
+    }
 }

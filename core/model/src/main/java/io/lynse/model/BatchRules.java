@@ -53,7 +53,8 @@ public final class BatchRules {
         checkDistinct(ids);
     }
 
-    private static void checkLength(Ids ids) {
+    /** Validates ids that may repeat. */
+    public static void checkLength(Ids ids) {
         if (!(ids instanceof Ids.Mixed)) return;
         for (int row = 0; row < ids.size(); row++) {
             if (!ids.get(row).isStorable()) {

@@ -2,6 +2,7 @@ package io.lynse.model;
 
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 
@@ -85,6 +86,14 @@ public final class RequestDigest {
                 digest.text("PATCH").ids(patch.ids()).number(patch.fields().size());
                 patch.fields().forEach(each -> digest.bytes(ByteBuffer.wrap(each.encode())));
                 digest.vectorChanges(patch.vectors(), key);
+            }
+            case RowChange.Sequence sequence -> {
+                digest.text("SEQUENCE").ids(sequence.ids());
+                for (ChangeStep step : sequence.steps()) {
+                    digest.text(step.kind().name()).number(step.fields().size());
+                    step.fields().forEach(each -> digest.bytes(ByteBuffer.wrap(each.encode())));
+                }
+                digest.vectorChanges(sequence.vectors(), key);
             }
         }
         Condition where = change.where();

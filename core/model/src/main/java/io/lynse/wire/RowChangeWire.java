@@ -12,12 +12,14 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.wire.v1.AttachmentChange;
+import io.lynse.wire.v1.ChangeRows;
 import io.lynse.wire.v1.DenseElements;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.NamedSparseVector;
@@ -25,6 +27,7 @@ import io.lynse.wire.v1.OrderStamps;
 import io.lynse.wire.v1.PatchRows;
 import io.lynse.wire.v1.PutRows;
 import io.lynse.wire.v1.RowPresence;
+import io.lynse.wire.v1.RowStep;
 import io.lynse.wire.v1.RowVectorChanges;
 import io.lynse.wire.v1.SparseElements;
 
@@ -33,7 +36,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 
-/** Builds and parses the log entries {@code PUT_ROWS} and {@code PATCH_ROWS}. */
+/**
+ * Builds and parses the log entries {@code PUT_ROWS}, {@code PATCH_ROWS} and {@code CHANGE_ROWS}.
+ */
 public final class RowChangeWire {
 
     private RowChangeWire() {}
@@ -55,6 +60,7 @@ public final class RowChangeWire {
         return switch (change) {
             case RowChange.Replace _ -> EntryType.PUT_ROWS;
             case RowChange.Patch _ -> EntryType.PATCH_ROWS;
+            case RowChange.Sequence _ -> EntryType.CHANGE_ROWS;
         };
     }
 
@@ -68,6 +74,8 @@ public final class RowChangeWire {
         return switch (change) {
             case RowChange.Replace replace -> put(collection, replace, stampClock, request);
             case RowChange.Patch patch -> new BulkMessage(patch(collection, patch, request));
+            case RowChange.Sequence sequence ->
+                    new BulkMessage(sequence(collection, sequence, stampClock, request));
         };
     }
 
@@ -176,6 +184,68 @@ public final class RowChangeWire {
                 0,
                 patch.getWriteId(),
                 patch.getRequestDigest());
+    }
+
+    private static ChangeRows sequence(
+            CollectionId collection,
+            RowChange.Sequence change,
+            long stampClock,
+            RequestId request) {
+        var out =
+                ChangeRows.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setIds(Wire.ids(change.ids()))
+                        .setDimension(change.dimension())
+                        .setStampClock(stampClock)
+                        .setWriteId(ByteString.copyFrom(request.writeId()))
+                        .setRequestDigest(request.digest());
+        for (int i = 0; i < change.steps().size(); i++) {
+            ChangeStep step = change.steps().get(i);
+            var message =
+                    RowStep.newBuilder()
+                            .setKind(RowStep.Kind.valueOf(step.kind().name()))
+                            .setPosition(step.position());
+            for (FieldChange each : step.fields()) {
+                message.addFieldChanges(UnsafeByteOperations.unsafeWrap(each.encode()));
+            }
+            VectorChanges vectors = change.vectors().get(i);
+            if (!vectors.equals(VectorChanges.NONE)) message.setVectors(message(vectors));
+            out.addSteps(message);
+        }
+        if (change.where() != null) out.setWhere(change.where().text());
+        return out.build();
+    }
+
+    /**
+     * Parses a {@code CHANGE_ROWS} entry.
+     *
+     * @throws IllegalArgumentException or FieldFormatException if its parts are inconsistent
+     */
+    public static Entry parseSequence(ByteBuffer payload) throws InvalidProtocolBufferException {
+        ChangeRows entry = ChangeRows.parseFrom(payload.duplicate());
+        var steps = new ArrayList<ChangeStep>();
+        var vectors = new ArrayList<VectorChanges>();
+        for (RowStep step : entry.getStepsList()) {
+            steps.add(
+                    new ChangeStep(
+                            ChangeStep.Kind.valueOf(step.getKind().name()),
+                            step.getFieldChangesList().stream()
+                                    .map(each -> FieldChange.decode(each.toByteArray()))
+                                    .toList(),
+                            step.getPosition()));
+            vectors.add(step.hasVectors() ? changes(step.getVectors()) : VectorChanges.NONE);
+        }
+        return new Entry(
+                entry.getCollectionId(),
+                new RowChange.Sequence(
+                        Wire.ids(entry.getIds()),
+                        steps,
+                        vectors,
+                        entry.getDimension(),
+                        entry.hasWhere() ? new Condition(entry.getWhere()) : null),
+                entry.getStampClock(),
+                entry.getWriteId(),
+                entry.getRequestDigest());
     }
 
     /** Encodes the changes of one row. Equal changes have equal messages. */

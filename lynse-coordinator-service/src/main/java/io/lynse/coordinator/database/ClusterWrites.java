@@ -15,7 +15,6 @@ import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
-import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangePreparation;
 import io.lynse.model.change.VectorChanges;
@@ -104,12 +103,15 @@ final class ClusterWrites implements WriteOperations {
                                     collection.dimension(),
                                     collection.elementType(),
                                     field -> catalog.requireVectorField(collection, field));
-                    if (change instanceof RowChange.Replace replace
-                            && replace.presence() != Presence.PRESENT) {
+                    Ids inserted = change.insertedIds();
+                    if (inserted.size() > 0) {
                         limit.admit(
                                 collection,
-                                ids.size(),
-                                () -> newRows(collection, replace.rows(), deadline),
+                                inserted.size(),
+                                () ->
+                                        inserted.size()
+                                                - reads.countExisting(
+                                                        collection, inserted, deadline),
                                 deadline);
                     }
                     return changes.change(collection, prepared, key, memory, deadline);
@@ -117,8 +119,8 @@ final class ClusterWrites implements WriteOperations {
         Vectors main =
                 switch (change) {
                     case RowChange.Replace replace -> replace.rows().vectors();
-                    case RowChange.Patch patch ->
-                            patch.vectors().stream()
+                    case RowChange.Patch _, RowChange.Sequence _ ->
+                            RowChangePreparation.vectorChanges(change).stream()
                                     .map(VectorChanges::main)
                                     .filter(Objects::nonNull)
                                     .findFirst()
@@ -127,6 +129,11 @@ final class ClusterWrites implements WriteOperations {
         return main == null
                 ? catalog.withCollection(name, request)
                 : catalog.withCollection(name, main.dimension(), request);
+    }
+
+    @Override
+    public boolean acceptsSequences(CollectionName name) {
+        return catalog.withCollection(name, changes::acceptsSequences);
     }
 
     private long newRows(CollectionImage collection, RowBatch batch, Deadline deadline) {

@@ -49,6 +49,9 @@ public final class RowChangeService {
         List<RowPartition.Part> parts = RowPartition.of(collection, change.ids());
         Set<ShardGroupId> groups =
                 parts.stream().map(RowPartition.Part::group).collect(Collectors.toSet());
+        if (change instanceof RowChange.Sequence) {
+            gate.requireForEntries(FormatLevel.SCORERS, groups, deadline);
+        }
         if (extendsRows(change)) {
             // An older coordinator would omit these parts of a row from its snapshots.
             gate.requireForCommands(FormatLevel.ROW_CHANGES, groups, deadline);
@@ -67,6 +70,8 @@ public final class RowChangeService {
             if (replace.presence() != Presence.PRESENT || collection.info().dimension() != 0)
                 writes.setOrCheckDimension(
                         collection, replace.rows().vectors().dimension(), deadline);
+        } else if (change.insertedDimension() != 0) {
+            writes.setOrCheckDimension(collection, change.insertedDimension(), deadline);
         }
         KeyedRequest keyed =
                 key == null
@@ -87,6 +92,11 @@ public final class RowChangeService {
                         deadline);
         WriteService.throwIfFailed(outcomes, change.ids());
         return outcomes.stream().mapToLong(PartOutcome::changed).sum();
+    }
+
+    /** Returns whether all groups of a collection are known to support sequences. Never waits. */
+    public boolean acceptsSequences(CollectionImage collection) {
+        return gate.allowsEntries(FormatLevel.SCORERS, Set.copyOf(collection.table().groups()));
     }
 
     private static boolean extendsRows(RowChange change) {

@@ -18,7 +18,6 @@ import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
-import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangePreparation;
 import io.lynse.shard.membership.NodeMembership;
@@ -98,26 +97,36 @@ final class RowWrites implements WriteOperations {
     }
 
     private void checkLimits(CollectionInfo collection, RowBatch batch) {
+        checkLimits(
+                collection,
+                batch.vectors().dimension(),
+                batch.count(),
+                batch.kind() == WriteKind.ADD ? null : batch.ids());
+    }
+
+    /**
+     * Checks that a collection has room for some rows.
+     *
+     * @param upserted the ids of the rows, or null if all rows are new
+     */
+    private void checkLimits(
+            CollectionInfo collection, int dimension, int count, @Nullable Ids upserted) {
         if (limits.equals(CollectionLimits.NONE)) return;
         CollectionStats stats = engine.stats(collection.id(), false);
         long rowBytes =
                 CollectionLimits.rowBytes(
-                        batch.vectors().dimension(),
-                        collection.elementType(),
-                        engine.vectorFields(collection.id()));
+                        dimension, collection.elementType(), engine.vectorFields(collection.id()));
         try {
-            limits.check(stats, batch.count(), rowBytes);
+            limits.check(stats, count, rowBytes);
         } catch (LynseException exceeded) {
             // Rows that an upsert replaces need no capacity. Looking them up is worth the cost only
             // at the limit.
-            if (batch.kind() == WriteKind.ADD) throw exceeded;
-            limits.check(stats, newRows(collection.id(), batch), rowBytes);
+            if (upserted == null) throw exceeded;
+            limits.check(stats, newRows(collection.id(), upserted), rowBytes);
         }
     }
 
-    private long newRows(CollectionId collection, RowBatch batch) {
-        Ids ids = batch.ids();
-        if (ids == null) return batch.count();
+    private long newRows(CollectionId collection, Ids ids) {
         return ids.toList().stream().filter(id -> !engine.hasRow(collection, id)).count();
     }
 
@@ -172,11 +181,10 @@ final class RowWrites implements WriteOperations {
     }
 
     private void checkChangeLimits(CollectionInfo collection, RowChange change) {
-        if (change instanceof RowChange.Replace replace && replace.presence() != Presence.PRESENT) {
-            RowBatch rows = replace.rows();
-            checkLimits(
-                    collection,
-                    new RowBatch(WriteKind.UPSERT, rows.vectors(), rows.ids(), rows.fields()));
+        int dimension = change.insertedDimension();
+        if (dimension != 0) {
+            Ids ids = change.insertedIds();
+            checkLimits(collection, dimension, ids.size(), ids);
         } else if (limits.vectorBytesMax() > 0
                 && RowChangePreparation.vectorChanges(change).stream()
                         .anyMatch(row -> !row.set().isEmpty())) {

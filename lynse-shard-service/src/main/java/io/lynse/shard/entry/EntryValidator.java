@@ -120,7 +120,7 @@ public final class EntryValidator {
             case DeleteMatching _ -> requireWriteId(writeId);
             case ChangeRows(_, RowChange change, long clock) -> {
                 requireWriteId(writeId);
-                if (change instanceof RowChange.Replace) requireClock(clock);
+                if (!(change instanceof RowChange.Patch)) requireClock(clock);
             }
             case ComputeChecksum _ ->
                     throw invalid("entry_type", "only the primary may append a checksum entry");

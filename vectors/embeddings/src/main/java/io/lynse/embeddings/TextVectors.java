@@ -11,6 +11,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
+import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.FieldBlock;
@@ -130,6 +131,20 @@ public final class TextVectors {
                 Purpose.DOCUMENT,
                 memory,
                 deadline);
+    }
+
+    /** Embeds the new text of each step. Every step must {@linkplain #affects affect} the text. */
+    public Vectors ofSteps(
+            CollectionName name, List<ChangeStep> steps, RequestMemory memory, Deadline deadline) {
+        String field = requiredField(name);
+        IntFunction<String> subjects =
+                i -> "the field " + field + " of changes[" + steps.get(i).position() + "]";
+        var texts = new ArrayList<String>();
+        for (int i = 0; i < steps.size(); i++) {
+            byte[] after = FieldChange.apply(steps.get(i).fields(), Fields.EMPTY.encoded());
+            texts.add(checkedText(subjects.apply(i), Fields.trusted(after).toMap().get(field)));
+        }
+        return ofCollection(name, texts, subjects, Purpose.DOCUMENT, memory, deadline);
     }
 
     /** Returns whether a change can alter a top-level string field. */

@@ -139,6 +139,8 @@ public sealed interface AttachmentChange {
         @Override
         public MessageLite message(CollectionId id, RequestId request) {
             BulkMessage entry = RowChangeWire.entry(id, change, clock, request);
+            if (change instanceof RowChange.Sequence)
+                return parse(io.lynse.wire.v1.ChangeRows.parser(), entry);
             return type() == EntryType.PUT_ROWS
                     ? parse(PutRows.parser(), entry)
                     : parse(PatchRows.parser(), entry);

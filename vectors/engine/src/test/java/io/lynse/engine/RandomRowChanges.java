@@ -9,6 +9,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.change.Presence;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Generates replacements and patches of rows, and applies them to the reference model. */
+/**
+ * Generates replacements, patches and sequences of rows, and applies them to the reference model.
+ */
 public final class RandomRowChanges {
 
     /** The only filter that the model can evaluate. */
@@ -54,6 +58,7 @@ public final class RandomRowChanges {
             }
         }
         Ids ids = Ids.of(List.copyOf(distinct));
+        if (random.nextInt(3) == 0) return sequence(ids, random, model, dimension);
         boolean patch = random.nextBoolean();
         var vectors = new ArrayList<VectorChanges>();
         if (random.nextInt(3) > 0) {
@@ -78,6 +83,24 @@ public final class RandomRowChanges {
                         ids,
                         FieldBlock.of(fields));
         return new RowChange.Replace(rows, vectors, Presence.values()[random.nextInt(3)], where);
+    }
+
+    private static RowChange sequence(
+            Ids rows, Random random, NaiveCollection model, int dimension) {
+        var ids = new ArrayList<RowId>();
+        var steps = new ArrayList<ChangeStep>();
+        var vectors = new ArrayList<VectorChanges>();
+        for (int i = 0, count = 1 + random.nextInt(3 * rows.size()); i < count; i++) {
+            ChangeStep.Kind kind = ChangeStep.Kind.values()[random.nextInt(5)];
+            VectorChanges changes = vectorChanges(null, model, random);
+            if (kind.writesCompleteRow() || random.nextBoolean())
+                changes = changes.withMain(vectors(1, dimension, random), 0);
+            ids.add(rows.get(random.nextInt(rows.size())));
+            steps.add(new ChangeStep(kind, List.of(fieldChange(random)), i));
+            vectors.add(changes);
+        }
+        return new RowChange.Sequence(
+                Ids.of(ids), steps, vectors, dimension, random.nextInt(3) == 0 ? UNNUMBERED : null);
     }
 
     private static VectorChanges vectorChanges(
@@ -139,6 +162,8 @@ public final class RandomRowChanges {
      * rows.
      */
     static long apply(RowChange change, long clock, NaiveCollection model) {
+        if (change instanceof RowChange.Sequence sequence)
+            return applySteps(sequence, clock, model);
         long changed = 0;
         for (int row = 0; row < change.ids().size(); row++) {
             RowId id = change.ids().get(row);
@@ -172,10 +197,61 @@ public final class RandomRowChanges {
                     if (lackedMain && changes.main() == null) model.withoutMain.add(id);
                     attach(id, changes, model);
                 }
+                case RowChange.Sequence _ ->
+                        throw new IllegalArgumentException("a sequence is applied by step");
             }
             changed++;
         }
         return changed;
+    }
+
+    /** Applies each step as a separate change. */
+    private static long applySteps(RowChange.Sequence sequence, long clock, NaiveCollection model) {
+        var skipped = new HashSet<RowId>();
+        for (RowId id : sequence.ids().toList()) {
+            NaiveCollection.Row old = model.rows.get(id);
+            if (sequence.where() != null
+                    && old != null
+                    && !old.deleted()
+                    && old.fields().toMap().containsKey("n")) skipped.add(id);
+        }
+        var changed = new HashSet<RowId>();
+        for (int i = 0; i < sequence.steps().size(); i++) {
+            RowId id = sequence.ids().get(i);
+            ChangeStep step = sequence.steps().get(i);
+            NaiveCollection.Row old = model.rows.get(id);
+            boolean present = old != null && !old.deleted();
+            boolean applies =
+                    switch (step.kind()) {
+                        case UPSERT -> true;
+                        case INSERT -> !present;
+                        case REPLACE, PATCH, DELETE -> present;
+                    };
+            if (!applies || skipped.contains(id)) continue;
+            changed.add(id);
+            if (step.kind() == ChangeStep.Kind.DELETE) {
+                model.mark(id, true);
+                continue;
+            }
+            Ids one = Ids.of(List.of(id));
+            if (step.kind() != ChangeStep.Kind.PATCH) {
+                var empty =
+                        new RowBatch(
+                                WriteKind.UPSERT,
+                                Vectors.of(new float[sequence.dimension()]),
+                                one,
+                                FieldBlock.NONE,
+                                new int[] {step.position()});
+                long _ =
+                        apply(
+                                new RowChange.Replace(empty, List.of(), Presence.ANY, null),
+                                clock,
+                                model);
+            }
+            List<VectorChanges> vectors = List.of(sequence.vectors().get(i));
+            long _ = apply(new RowChange.Patch(one, step.fields(), vectors, null), clock, model);
+        }
+        return changed.size();
     }
 
     private static void attach(RowId id, VectorChanges changes, NaiveCollection model) {

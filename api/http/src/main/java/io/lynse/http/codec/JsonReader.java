@@ -446,6 +446,26 @@ public final class JsonReader {
         return KeyPath.of(keys.toArray(String[]::new));
     }
 
+    /** Reads a list with one object per row, which has the members of a {@link FieldUpdate}. */
+    public List<FieldUpdate> fieldUpdates() {
+        if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
+        var rows = new ArrayList<FieldUpdate>();
+        while (parseToken(json::nextToken) != JsonToken.END_ARRAY) {
+            String field = key + "[" + rows.size() + "]";
+            if (json.currentToken() != JsonToken.START_OBJECT) throw wrongType(field, "a map");
+            memory.countHeap(4L * LIST_BYTES);
+            var update = new FieldUpdate();
+            while (parseToken(json::nextToken) != JsonToken.END_OBJECT) {
+                String member = json.currentName();
+                JsonToken _ = parseToken(json::nextToken);
+                if (!update.read(member, this))
+                    throw unknown(field + ": ", member, FieldUpdate.MEMBERS);
+            }
+            rows.add(update);
+        }
+        return rows;
+    }
+
     /**
      * Reads a list with one object per row, with the optional members {@code named} and {@code
      * sparse}. A vector that is null is removed.

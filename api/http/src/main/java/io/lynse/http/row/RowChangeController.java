@@ -4,6 +4,7 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.embeddings.TextVectors;
 import io.lynse.http.auth.Caller;
+import io.lynse.http.codec.FieldUpdate;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.Destructive;
@@ -14,6 +15,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.BatchRules;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
@@ -22,19 +24,19 @@ import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
+import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
-import io.lynse.model.change.KeyPath;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.FieldBlock;
-import io.lynse.model.field.Fields;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** The routes that replace whole rows and update parts of rows. */
@@ -134,7 +136,8 @@ final class RowChangeController {
                 "overwrite",
                 "unset",
                 "set",
-                "set_path"
+                "set_path",
+                "changes"
             },
             conditions = "where")
     Envelope update(
@@ -143,29 +146,24 @@ final class RowChangeController {
             RequestMemory memory,
             Deadline deadline) {
         var shared = new SharedKeys(json);
-        Fields overwrite = null;
-        Fields set = null;
-        KeyPath setPath = null;
-        List<KeyPath> unset = null;
+        var update = new FieldUpdate();
+        List<FieldUpdate> perRow = null;
         for (String key; (key = json.nextKey()) != null; ) {
-            switch (key) {
-                case "overwrite" -> overwrite = json.isNull() ? null : json.fieldObject();
-                case "unset" -> unset = json.isNull() ? null : json.keyPaths();
-                case "set" -> set = json.isNull() ? null : json.fieldObject();
-                case "set_path" -> setPath = json.isNull() ? null : json.keyPath();
-                default -> shared.read(key);
+            if (key.equals("changes")) {
+                perRow = json.isNull() ? null : json.fieldUpdates();
+            } else if (!update.read(key, json)) {
+                shared.read(key);
             }
         }
         CollectionName name = catalog.resolve(shared.name());
         Ids ids = shared.checkedIds();
-        if (setPath != null && set == null) {
-            throw RouteContext.invalid("set_path", "set_path requires set");
-        }
-        var fields = new ArrayList<FieldChange>();
-        if (overwrite != null) fields.add(new FieldChange.Overwrite(overwrite));
-        if (unset != null) unset.forEach(path -> fields.add(new FieldChange.Remove(path)));
-        if (set != null) {
-            fields.add(new FieldChange.Set(setPath == null ? KeyPath.ROOT : setPath, set));
+        List<FieldChange> fields = update.changes("");
+        if (perRow != null) {
+            if (!fields.isEmpty()) {
+                throw RouteContext.invalid(
+                        "changes", "changes cannot be combined with set, unset or overwrite");
+            }
+            return updateEach(name, shared, perRow, idempotencyKey, memory, deadline);
         }
         Vectors main = shared.vectors;
         if (main == null && !fields.isEmpty() && !shared.removesAllMainVectors()) {
@@ -177,10 +175,70 @@ final class RowChangeController {
                 main == null ? shared.attachments() : withMain(main, shared.attachments(), memory);
         if (fields.isEmpty() && vectors.isEmpty()) {
             throw RouteContext.invalid(
-                    "set", "an update requires set, unset, overwrite, vectors or attachments");
+                    "set",
+                    "an update requires set, unset, overwrite, changes, vectors or attachments");
         }
         var change = new RowChange.Patch(ids, fields, vectors, shared.where);
         return send(name, change, idempotencyKey, memory, deadline);
+    }
+
+    /** Gives each row its own field changes. */
+    private Envelope updateEach(
+            CollectionName name,
+            SharedKeys shared,
+            List<FieldUpdate> perRow,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
+        Ids ids = shared.checkedIds();
+        requireLength("changes", perRow.size(), ids);
+        BatchRules.checkIds(ids);
+        var steps = new ArrayList<ChangeStep>();
+        for (int row = 0; row < ids.size(); row++) {
+            List<FieldChange> fields = perRow.get(row).changes("changes[" + row + "].");
+            steps.add(new ChangeStep(ChangeStep.Kind.PATCH, fields, row));
+        }
+        List<VectorChanges> attachments = shared.attachments();
+        var vectors =
+                new ArrayList<>(
+                        attachments.isEmpty()
+                                ? Collections.nCopies(ids.size(), VectorChanges.NONE)
+                                : attachments);
+        Vectors given = shared.vectors;
+        if (given != null) {
+            vectors = new ArrayList<>(withMain(given, vectors, memory));
+        } else if (embedChangedTexts(name, steps, vectors, memory, deadline) && key != null) {
+            key = key.asEmbedded();
+        }
+        var change = new RowChange.Sequence(ids, steps, vectors, 0, shared.where);
+        return send(name, change, key, memory, deadline);
+    }
+
+    /** Sets the main vector of each row whose embedded text changes. Returns false if none does. */
+    private boolean embedChangedTexts(
+            CollectionName name,
+            List<ChangeStep> steps,
+            List<VectorChanges> vectors,
+            RequestMemory memory,
+            Deadline deadline) {
+        String field = textVectors.field(name);
+        if (field == null) return false;
+        List<ChangeStep> affected =
+                steps.stream()
+                        .filter(step -> !vectors.get(step.position()).removeMain())
+                        .filter(
+                                step ->
+                                        step.fields().stream()
+                                                .anyMatch(each -> TextVectors.affects(each, field)))
+                        .toList();
+        if (affected.isEmpty()) return false;
+        Vectors embedded = textVectors.ofSteps(name, affected, memory, deadline);
+        memory.countHeap(affected.size() * MAIN_VECTOR_BYTES);
+        for (int i = 0; i < affected.size(); i++) {
+            int row = affected.get(i).position();
+            vectors.set(row, vectors.get(row).withMain(embedded, i));
+        }
+        return true;
     }
 
     private Envelope send(
@@ -215,19 +273,8 @@ final class RowChangeController {
         for (int row = 0; row < main.count(); row++) {
             VectorChanges others =
                     attachments.isEmpty() ? VectorChanges.NONE : attachments.get(row);
-            var vector = new Vectors(1, main.dimension(), main.encoding(), main.rowData(row));
             // As in a replacement, no_vector makes the row's element of vectors a placeholder.
-            rows.add(
-                    others.removeMain()
-                            ? others
-                            : new VectorChanges(
-                                    vector,
-                                    others.set(),
-                                    others.remove(),
-                                    others.sparse(),
-                                    false,
-                                    others.setSparse(),
-                                    others.removeSparse()));
+            rows.add(others.withMain(main, row));
         }
         return rows;
     }

@@ -62,4 +62,12 @@ sealed interface PointWrite {
     }
 
     record DeleteMatching(@Nullable Condition where) implements PointWrite {}
+
+    /** Several writes by id, as {@link WriteMerger} has combined them. */
+    record Merged(RowChange.Sequence steps) implements PointWrite {
+        @Override
+        public @Nullable Condition where() {
+            return null;
+        }
+    }
 }

@@ -6,7 +6,6 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.routetable.Access;
 import io.lynse.model.CollectionProperties;
-import io.lynse.model.change.FieldChange;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;
@@ -31,7 +30,7 @@ import java.util.function.Function;
  * Writes points, payloads and vectors. The whole request is validated before any part is written.
  */
 public final class PointWrites {
-    /** The limit for the operations of one batch. Each is a separate durable write. */
+    /** The limit for the operations of one batch. */
     public static final int OPERATIONS_MAX = 10_000;
 
     private final Backend backend;
@@ -153,17 +152,19 @@ public final class PointWrites {
         // The effect of a filter reveals payload values.
         if (planned.stream().anyMatch(write -> write.where() != null))
             Caller.require(Access.READ, "Writing with a filter");
-        for (PointWrite write : planned) {
-            for (FieldChange change : write.fields()) requireSameText(change, schema);
-        }
-        new WriteRunner(backend, schema.name(), call).run(planned);
+        if (planned.stream().anyMatch(write -> !write.fields().isEmpty()))
+            requireSameText(planned, schema);
+        new WriteRunner(backend, schema.name(), call).run(planned, schema.mainDimension());
     }
 
     /** A payload operation keeps the vector, so it must also keep the text that was embedded. */
-    private void requireSameText(FieldChange change, Schema schema) {
+    private void requireSameText(List<PointWrite> planned, Schema schema) {
         String field =
                 backend.catalog().properties(schema.name()).get(CollectionProperties.EMBED_FIELD);
-        if (field != null && TextVectors.affects(change, field)) {
+        if (field != null
+                && planned.stream()
+                        .flatMap(write -> write.fields().stream())
+                        .anyMatch(change -> TextVectors.affects(change, field))) {
             throw QdrantErrors.wrongInput(
                     "the vector is computed from the payload key '"
                             + field

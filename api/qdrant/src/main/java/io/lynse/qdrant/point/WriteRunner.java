@@ -49,9 +49,18 @@ final class WriteRunner {
         this.call = call;
     }
 
-    void run(List<PointWrite> writes) {
+    /**
+     * Runs the writes. Consecutive writes by id become one write.
+     *
+     * @param dimension the dimension of the main vector, or 0 if no point has set it yet
+     */
+    void run(List<PointWrite> planned, int dimension) {
+        List<PointWrite> writes =
+                planned.size() > 1 && dimension != 0 && backend.writes().acceptsSequences(name)
+                        ? WriteMerger.merge(planned, dimension, call.memory())
+                        : planned;
         if (writes.size() > 1) validate(writes);
-        requirePresent(requiredIds(writes));
+        requirePresent(requiredIds(planned));
         try {
             writes.forEach(this::run);
         } catch (LynseException failed) {
@@ -85,6 +94,7 @@ final class WriteRunner {
                     switch (write) {
                         case PointWrite.Upsert(RowChange.Replace rows) -> rows;
                         case PointWrite.Update(RowChange.Patch patch) -> patch;
+                        case PointWrite.Merged(RowChange.Sequence steps) -> steps;
                         case PointWrite.UpdateMatching _,
                                 PointWrite.Delete _,
                                 PointWrite.DeleteMatching _ ->
@@ -150,6 +160,7 @@ final class WriteRunner {
             case PointWrite.Upsert(RowChange.Replace rows) -> change(rows, call.memory());
             // A point that was deleted after the check is skipped, as if the delete had come later.
             case PointWrite.Update(RowChange.Patch patch) -> change(patch, call.memory());
+            case PointWrite.Merged(RowChange.Sequence steps) -> change(steps, call.memory());
             case PointWrite.UpdateMatching update ->
                     forEachPage(
                             update.where(),
@@ -217,7 +228,7 @@ final class WriteRunner {
     }
 
     private static int pageRows(List<FieldChange> fields) {
-        long bytes = 1 + fields.stream().mapToLong(change -> change.encode().length).sum();
+        long bytes = 1 + FieldChange.encodedBytes(fields);
         return Math.clamp(RowChangePreparation.FIELD_CHANGE_BYTES_MAX / bytes, 1, PAGE_ROWS);
     }
 }

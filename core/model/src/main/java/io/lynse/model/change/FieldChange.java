@@ -56,6 +56,13 @@ public sealed interface FieldChange {
         return FieldChangeCodec.encode(this);
     }
 
+    /** Returns the total size of the encoded changes. */
+    static long encodedBytes(List<FieldChange> changes) {
+        long bytes = 0;
+        for (FieldChange change : changes) bytes += change.encode().length;
+        return bytes;
+    }
+
     /**
      * Decodes a change and validates every byte.
      *

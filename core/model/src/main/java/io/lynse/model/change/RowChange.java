@@ -1,7 +1,9 @@
 package io.lynse.model.change;
 
 import io.lynse.model.ByteRuns;
+import io.lynse.model.CollectionSpec;
 import io.lynse.model.Condition;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
@@ -13,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * A conditional change to some rows, which one shard group applies atomically. A deleted row counts
@@ -20,7 +23,7 @@ import java.util.Objects;
  */
 public sealed interface RowChange {
 
-    /** Returns the ids of the rows, which must be distinct. */
+    /** Returns the ids of the rows. They must be distinct, except in a {@link Sequence}. */
     Ids ids();
 
     /** Returns the filter that an existing row must match before the change, or null for none. */
@@ -32,6 +35,14 @@ public sealed interface RowChange {
      * @param rows the row indexes, in ascending order
      */
     RowChange select(int[] rows);
+
+    /** Returns the dimension of the rows that the change may insert, or 0 if it inserts none. */
+    int insertedDimension();
+
+    /** Returns the distinct ids of the rows that the change may insert. */
+    default Ids insertedIds() {
+        return insertedDimension() == 0 ? Ids.NONE : ids();
+    }
 
     /**
      * Writes complete rows. A row inherits no fields or attachments from its previous version.
@@ -58,6 +69,11 @@ public sealed interface RowChange {
         @Override
         public Ids ids() {
             return Objects.requireNonNull(rows.ids());
+        }
+
+        @Override
+        public int insertedDimension() {
+            return presence == Presence.PRESENT ? 0 : rows.vectors().dimension();
         }
 
         @Override
@@ -99,9 +115,82 @@ public sealed interface RowChange {
         }
 
         @Override
+        public int insertedDimension() {
+            return 0;
+        }
+
+        @Override
         public Patch select(int[] selected) {
             if (selected.length == ids.size()) return this;
             return new Patch(ids.pick(selected), fields, pick(vectors, selected), where);
+        }
+    }
+
+    /**
+     * Applies steps in order, each to one row. An id may occur in several steps.
+     *
+     * @param ids one element per step
+     * @param vectors one element per step. A step that writes a complete row sets or removes the
+     *     main vector.
+     * @param dimension the dimension of the rows that the steps may insert
+     * @param where if a present row does not match before the first step, all its steps are skipped
+     */
+    record Sequence(
+            Ids ids,
+            List<ChangeStep> steps,
+            List<VectorChanges> vectors,
+            int dimension,
+            @Nullable Condition where)
+            implements RowChange {
+
+        public Sequence {
+            steps = List.copyOf(steps);
+            vectors = List.copyOf(vectors);
+            if (steps.size() != ids.size() || vectors.size() != ids.size()) {
+                throw new IllegalArgumentException("each id needs a step and its vectors");
+            }
+            for (int i = 0; i < steps.size(); i++) {
+                ChangeStep.Kind kind = steps.get(i).kind();
+                Vectors main = vectors.get(i).main();
+                if (kind.writesCompleteRow() && main == null && !vectors.get(i).removeMain()) {
+                    throw new IllegalArgumentException("a complete row has no main vector");
+                }
+                if (kind.mayInsert()
+                        && (dimension < 1 || dimension > CollectionSpec.DIMENSION_MAX)) {
+                    throw new IllegalArgumentException("invalid dimension " + dimension);
+                }
+            }
+        }
+
+        /** Returns the level that every member needs for the log entry. */
+        public int formatLevel() {
+            return FormatLevel.SCORERS;
+        }
+
+        @Override
+        public int insertedDimension() {
+            return steps.stream().anyMatch(step -> step.kind().mayInsert()) ? dimension : 0;
+        }
+
+        @Override
+        public Ids insertedIds() {
+            return Ids.of(
+                    IntStream.range(0, steps.size())
+                            .filter(i -> steps.get(i).kind().mayInsert())
+                            .mapToObj(ids::get)
+                            .distinct()
+                            .toList());
+        }
+
+        @Override
+        public Sequence select(int[] selected) {
+            if (selected.length == ids.size()) return this;
+            return new Sequence(
+                    ids.pick(selected),
+                    Arrays.stream(selected).mapToObj(steps::get).toList(),
+                    pick(vectors, selected),
+                    dimension,
+                    where);
         }
     }
 

@@ -53,6 +53,15 @@ public final class RowChangePreparation {
                                 bind(patch.vectors(), definitions),
                                 patch.where());
                     }
+                    case RowChange.Sequence sequence -> {
+                        checkFieldChanges(sequence);
+                        yield new RowChange.Sequence(
+                                sequence.ids(),
+                                sequence.steps(),
+                                bind(sequence.vectors(), definitions),
+                                sequence.dimension(),
+                                sequence.where());
+                    }
                 };
         RowChangeRules.checkDimension(prepared, dimension);
         RowChangeRules.check(prepared, stored);
@@ -64,6 +73,7 @@ public final class RowChangePreparation {
         return switch (change) {
             case RowChange.Replace replace -> replace.attachments();
             case RowChange.Patch patch -> patch.vectors();
+            case RowChange.Sequence sequence -> sequence.vectors();
         };
     }
 
@@ -75,11 +85,32 @@ public final class RowChangePreparation {
             bytes += 256 + 2 * each.addedBytes();
             if (each.main() != null) bytes += each.main().rowBytes();
         }
+        if (change instanceof RowChange.Sequence sequence) bytes += fieldChangeBytes(sequence);
         return bytes;
     }
 
+    /** Returns the size of the encoded field changes of all steps. */
+    public static long fieldChangeBytes(RowChange.Sequence sequence) {
+        return sequence.steps().stream()
+                .mapToLong(step -> FieldChange.encodedBytes(step.fields()))
+                .sum();
+    }
+
+    private static void checkFieldChanges(RowChange.Sequence sequence) {
+        long bytes = fieldChangeBytes(sequence);
+        if (bytes > FIELD_CHANGE_BYTES_MAX) {
+            throw invalid(
+                    "changes",
+                    "%d bytes of field changes exceed the limit of %d bytes; send fewer ids per request"
+                            .formatted(bytes, FIELD_CHANGE_BYTES_MAX));
+        }
+        for (ChangeStep step : sequence.steps()) {
+            byte[] _ = FieldChange.apply(step.fields(), Fields.EMPTY.encoded());
+        }
+    }
+
     private static void checkFieldChanges(RowChange.Patch patch) {
-        long bytes = patch.fields().stream().mapToLong(each -> each.encode().length).sum();
+        long bytes = FieldChange.encodedBytes(patch.fields());
         if (bytes * patch.ids().size() > FIELD_CHANGE_BYTES_MAX) {
             throw invalid(
                     "ids",

@@ -24,14 +24,18 @@ public final class RowChangeRules {
     private RowChangeRules() {}
 
     /**
-     * Validates a change. Its ids must be distinct.
+     * Validates a change. Its ids must be distinct, except in a sequence.
      *
      * @param stored the collection's element type
      * @throws LynseException InvalidArgument for the first violation
      */
     public static void check(RowChange change, ElementType stored) {
         if (change.ids().size() == 0) return;
-        BatchRules.checkIds(change.ids());
+        if (change instanceof RowChange.Sequence) {
+            BatchRules.checkLength(change.ids());
+        } else {
+            BatchRules.checkIds(change.ids());
+        }
         switch (change) {
             case RowChange.Replace replace -> {
                 Vectors vectors = replace.rows().vectors();
@@ -41,6 +45,10 @@ public final class RowChangeRules {
                 check(replace.attachments(), stored);
             }
             case RowChange.Patch patch -> check(patch.vectors(), stored);
+            case RowChange.Sequence sequence -> {
+                checkDimension(sequence, sequence.insertedDimension());
+                check(sequence.vectors(), stored);
+            }
         }
     }
 
@@ -53,20 +61,21 @@ public final class RowChangeRules {
     public static void checkDimension(RowChange change, int dimension) {
         if (dimension == 0 || change.ids().size() == 0) return;
         switch (change) {
-            case RowChange.Replace replace -> checkDimension(replace.rows().vectors(), dimension);
-            case RowChange.Patch patch -> {
-                for (VectorChanges each : patch.vectors()) {
-                    if (each.main() != null) checkDimension(each.main(), dimension);
+            case RowChange.Replace replace ->
+                    checkDimension(replace.rows().vectors().dimension(), dimension);
+            case RowChange.Patch _, RowChange.Sequence _ -> {
+                int inserted = change.insertedDimension();
+                if (inserted != 0) checkDimension(inserted, dimension);
+                for (VectorChanges each : RowChangePreparation.vectorChanges(change)) {
+                    if (each.main() != null) checkDimension(each.main().dimension(), dimension);
                 }
             }
         }
     }
 
-    private static void checkDimension(Vectors vectors, int expected) {
-        if (vectors.dimension() == expected) return;
-        throw invalid(
-                "vectors",
-                "Dimension mismatch: expected " + expected + ", got " + vectors.dimension());
+    private static void checkDimension(int actual, int expected) {
+        if (actual == expected) return;
+        throw invalid("vectors", "Dimension mismatch: expected " + expected + ", got " + actual);
     }
 
     private static void check(List<VectorChanges> changes, ElementType stored) {

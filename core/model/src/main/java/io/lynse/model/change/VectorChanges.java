@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * The changes to the vectors of one row. A named field may occur only once in {@code set} and
  * {@code remove} together.
  *
- * @param main the new main vector as a matrix of one row, or null to keep it. Only a {@link
- *     RowChange.Patch} may have one.
+ * @param main the new main vector as a matrix of one row, or null to keep it. A {@link
+ *     RowChange.Replace} cannot have one.
  * @param set the named vectors to add or replace
  * @param remove the fields whose vectors are removed. The row need not have them.
  * @param sparse the new unnamed sparse vector, or null to keep it. An empty vector removes it.
@@ -72,6 +72,13 @@ public record VectorChanges(
             List<String> remove,
             @Nullable SparseVector sparse) {
         this(main, set, remove, sparse, false, Map.of(), List.of());
+    }
+
+    /** Returns these changes with a row of a matrix as the main vector, unless they remove it. */
+    public VectorChanges withMain(Vectors matrix, int row) {
+        if (removeMain) return this;
+        var vector = new Vectors(1, matrix.dimension(), matrix.encoding(), matrix.rowData(row));
+        return new VectorChanges(vector, set, remove, sparse, false, setSparse, removeSparse);
     }
 
     /** Returns a row's attachments after these changes. The result may be the argument itself. */

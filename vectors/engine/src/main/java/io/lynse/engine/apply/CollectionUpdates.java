@@ -179,10 +179,8 @@ public final class CollectionUpdates {
         if (collection.hasApplied(lsn)) return new RowsChanged(0);
         RowChangeRules.checkDimension(change, record.dimensionAt(lsn));
         long changed = collection.change(lsn, change, clock);
-        if (changed > 0
-                && record.info().dimension() == 0
-                && change instanceof RowChange.Replace replace) {
-            catalog = catalog.with(record.withDimension(replace.rows().vectors().dimension(), lsn));
+        if (changed > 0 && record.info().dimension() == 0 && change.insertedDimension() != 0) {
+            catalog = catalog.with(record.withDimension(change.insertedDimension(), lsn));
         }
         return new RowsChanged(changed);
     }

@@ -18,7 +18,6 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.AttachmentRules;
 import io.lynse.model.attachment.EncodedAttachments;
-import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangeRules;
 import io.lynse.model.cluster.Lsn;
@@ -157,7 +156,7 @@ final class CollectionState implements FlushCycle.Owner {
                 () -> {
                     if (batch.count() == 0) return batch.ids() == null ? Ids.NONE : batch.ids();
                     BatchRules.check(batch, elementType);
-                    RowTable rows = tableFor(batch);
+                    RowTable rows = tableFor(batch.vectors().dimension());
                     Ids written =
                             bypassesMemtable(bytes, rows.keptAttachmentBytes(batch))
                                     ? segmentWriter.writeThrough(flushAll(rows), batch, clock)
@@ -167,10 +166,10 @@ final class CollectionState implements FlushCycle.Owner {
                 });
     }
 
-    /** Returns the table. If there is none, creates one with the dimension of the batch. */
-    private RowTable tableFor(RowBatch batch) {
+    /** Returns the table. If there is none, creates one with the given dimension. */
+    private RowTable tableFor(int rowDimension) {
         if (table != null) return table;
-        dimension = batch.vectors().dimension();
+        dimension = rowDimension;
         var created =
                 new RowTable(
                         dimension, elementType, flushScheduler.chunks(), published, view.counts());
@@ -190,20 +189,18 @@ final class CollectionState implements FlushCycle.Owner {
                     var planner = new RowChangePlan.Planner(change);
                     if (change.ids().size() == 0) return 0L;
                     // A change that cannot insert a row must not set the dimension.
-                    RowTable rows =
-                            change instanceof RowChange.Replace replace
-                                            && replace.presence() != Presence.PRESENT
-                                    ? tableFor(replace.rows())
-                                    : table;
+                    int inserted = change.insertedDimension();
+                    RowTable rows = inserted == 0 ? table : tableFor(inserted);
                     if (rows == null) return 0L;
                     RowChangePlan plan = planner.plan(rows);
-                    if (plan.count() == 0) return 0L;
+                    if (plan.changedRows() == 0) return 0L;
                     if (bypassesMemtable(bytes, plan.copiedBytes())) {
                         segmentWriter.changeThrough(flushAll(rows), plan, clock);
                     } else {
                         rows.change(plan, clock);
                     }
-                    return (long) plan.count();
+                    rows.setTombstones(plan.deleted(), true);
+                    return (long) plan.changedRows();
                 });
     }
 

@@ -5,22 +5,32 @@ import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.RowLocation;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
+import io.lynse.model.Ids;
+import io.lynse.model.RowId;
+import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.change.FieldEditor;
+import io.lynse.model.change.NetChange;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
+import io.lynse.model.change.RowChangePreparation;
 import io.lynse.model.change.RowChangeRules;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.field.Fields;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * The rows of a {@link RowChange} that meet its conditions. Planning raises every error that can
- * reject the change, so a planned change is applied completely. The ids are distinct, so changing
- * one row does not affect the plan for another.
+ * reject the change, so a planned change is applied completely. A plan names each row once, so
+ * changing one row does not affect the plan for another.
  */
 final class RowChangePlan {
 
@@ -28,7 +38,12 @@ final class RowChangePlan {
     private final int[] rows;
     private final long copiedBytes;
 
-    private RowChangePlan(RowChange change, int[] rows, long copiedBytes) {
+    /** The rows that a sequence writes or deletes. Empty for other changes. */
+    private final Map<Integer, NetChange> netChanges;
+
+    private RowChangePlan(
+            RowChange change, int[] rows, long copiedBytes, Map<Integer, NetChange> netChanges) {
+        this.netChanges = netChanges;
         this.change = change;
         this.rows = rows;
         this.copiedBytes = copiedBytes;
@@ -38,7 +53,7 @@ final class RowChangePlan {
         return change;
     }
 
-    /** Returns the number of rows to change. */
+    /** Returns the number of rows whose contents are written. */
     int count() {
         return rows.length;
     }
@@ -46,6 +61,26 @@ final class RowChangePlan {
     /** Returns the index in the change of the n-th row to change. */
     int row(int n) {
         return rows[n];
+    }
+
+    /** Returns the effect of a sequence on the n-th row to change. */
+    NetChange netChange(int n) {
+        return Objects.requireNonNull(netChanges.get(rows[n]));
+    }
+
+    /** Returns the rows that get a tombstone after the contents are written. */
+    Ids deleted() {
+        return change.ids()
+                .pick(
+                        netChanges.values().stream()
+                                .filter(NetChange::deletes)
+                                .mapToInt(NetChange::index)
+                                .toArray());
+    }
+
+    /** Returns the number of rows that are written or deleted. */
+    int changedRows() {
+        return Math.max(rows.length, netChanges.size());
     }
 
     /**
@@ -62,9 +97,12 @@ final class RowChangePlan {
                     RowTable.estimateBytes(replace.rows(), elements)
                             + Memtable.estimateBytes(
                                     0, 0, elements, addedBytes(replace.attachments()));
-            case RowChange.Patch patch ->
+            case RowChange.Patch _, RowChange.Sequence _ ->
                     Memtable.estimateBytes(
-                            patch.ids().size(), dimension, elements, addedBytes(patch.vectors()));
+                            change.ids().size(),
+                            Math.max(dimension, change.insertedDimension()),
+                            elements,
+                            addedBytes(RowChangePreparation.vectorChanges(change)));
         };
     }
 
@@ -93,29 +131,66 @@ final class RowChangePlan {
          * @throws io.lynse.error.LynseException InvalidArgument if a row would get invalid fields
          */
         RowChangePlan plan(RowTable table) throws IOException {
-            int count = change.ids().size();
-            var selected = new BitSet(count);
+            return switch (change) {
+                case RowChange.Replace replace -> plan(table, replace);
+                case RowChange.Patch patch -> plan(table, patch);
+                case RowChange.Sequence sequence -> plan(table, sequence);
+            };
+        }
+
+        private RowChangePlan plan(RowTable table, RowChange.Replace replace) throws IOException {
+            var selected = new BitSet(replace.ids().size());
+            for (int row = 0; row < replace.ids().size(); row++) {
+                selected.set(row, replaces(table, replace, row));
+            }
+            return new RowChangePlan(change, selected.stream().toArray(), 0, Map.of());
+        }
+
+        private RowChangePlan plan(RowTable table, RowChange.Patch patch) throws IOException {
+            var selected = new BitSet(patch.ids().size());
             long copiedBytes = 0;
             var editor = new FieldEditor();
-            for (int row = 0; row < count; row++) {
-                switch (change) {
-                    case RowChange.Replace replace ->
-                            selected.set(row, replaces(table, replace, row));
-                    case RowChange.Patch patch -> {
-                        RowLocation live = table.locateLive(patch.ids(), row);
-                        if (live == null || !matches(live)) continue;
-                        selected.set(row);
-                        // The result is computed again when the row is written. The results of all
-                        // rows may not fit into memory.
-                        copiedBytes += editor.apply(patch.fields(), live.fields()).length;
-                        if (!patch.vectors().isEmpty())
-                            RowChangeRules.checkSparseCount(
-                                    patch.vectors().get(row), live.attachments());
-                        copiedBytes += live.attachments().length();
-                    }
+            for (int row = 0; row < patch.ids().size(); row++) {
+                RowLocation live = table.locateLive(patch.ids(), row);
+                if (live == null || !matches(live)) continue;
+                selected.set(row);
+                // The result is computed again when the row is written. The results of all rows may
+                // not fit into memory.
+                copiedBytes += editor.apply(patch.fields(), live.fields()).length;
+                if (!patch.vectors().isEmpty())
+                    RowChangeRules.checkSparseCount(patch.vectors().get(row), live.attachments());
+                copiedBytes += live.attachments().length();
+            }
+            return new RowChangePlan(change, selected.stream().toArray(), copiedBytes, Map.of());
+        }
+
+        private RowChangePlan plan(RowTable table, RowChange.Sequence sequence) throws IOException {
+            Ids ids = sequence.ids();
+            var stepsOfRows = new LinkedHashMap<RowId, List<Integer>>();
+            for (int step = 0; step < ids.size(); step++) {
+                stepsOfRows.computeIfAbsent(ids.get(step), _ -> new ArrayList<>(1)).add(step);
+            }
+            var netChanges = new LinkedHashMap<Integer, NetChange>();
+            var written = new BitSet(ids.size());
+            long copiedBytes = 0;
+            var editor = new FieldEditor();
+            for (List<Integer> steps : stepsOfRows.values()) {
+                RowLocation live = table.locateLive(ids, steps.getFirst());
+                if (live != null && !matches(live)) continue;
+                NetChange net = NetChange.of(sequence, steps, live != null);
+                if (net.writes() || net.deletes()) netChanges.put(net.index(), net);
+                if (!net.writes()) continue;
+                written.set(net.index());
+                RowLocation kept = net.replaces() ? null : live;
+                byte[] fields = kept == null ? Fields.EMPTY.encoded() : kept.fields();
+                EncodedAttachments attached =
+                        kept == null ? EncodedAttachments.NONE : kept.attachments();
+                copiedBytes += editor.apply(net.fields(), fields).length + attached.length();
+                if (net.vectors().stream().anyMatch(each -> !each.setSparse().isEmpty())) {
+                    EncodedAttachments _ = net.applyTo(attached);
                 }
             }
-            return new RowChangePlan(change, selected.stream().toArray(), copiedBytes);
+            return new RowChangePlan(change, written.stream().toArray(), copiedBytes, netChanges);
         }
 
         private boolean replaces(RowTable table, RowChange.Replace replace, int row)

@@ -24,6 +24,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.change.FieldChange;
+import io.lynse.model.change.NetChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.Fields;
@@ -358,7 +359,7 @@ final class RowTable {
     /** Like {@link #change}, but writes directly to Lucene as {@link #writeThrough} does. */
     void changeThrough(RowChangePlan plan, long clock, long partBytes, Sink sink)
             throws IOException {
-        if (plan.change() instanceof RowChange.Replace) {
+        if (plan.change().insertedDimension() != 0) {
             filter = null; // New rows bypass the filter, so it must be rebuilt.
             filterNeeded = true;
         }
@@ -377,6 +378,8 @@ final class RowTable {
                 yield n -> replaceRow(replace, plan.row(n), vectors, clock);
             }
             case RowChange.Patch patch -> n -> patchRow(patch, plan.row(n));
+            case RowChange.Sequence sequence ->
+                    n -> changeRow(sequence.ids(), plan.netChange(n), clock);
         };
     }
 
@@ -388,23 +391,53 @@ final class RowTable {
         EncodedAttachments attached =
                 changesOf(replace.attachments(), row).applyTo(EncodedAttachments.NONE);
         mayHoldAttachments |= !attached.isEmpty();
-        int slot = active.find(ids, row);
-        LowerVersion lower = slot == MemtableSnapshot.ABSENT ? findBelow(ids, row) : null;
-        if (slot != MemtableSnapshot.ABSENT) {
-            if (active.isDeleted(slot)) counter.recordTombstoneChange(false);
-        } else if (lower != null) {
-            if (lower.tombstoned) counter.recordTombstoneChange(false);
-            slot = openSlot(ids, row, lower);
-        } else {
-            slot = active.openSlot(ids, row, false, clock, batch.position(row));
-            counter.recordInsert(ids, row);
-        }
+        int slot = slotToOverwrite(ids, row, clock, batch.position(row));
         if (attached.lacksMain()) {
             active.copyIn(
                     slot, new float[dimension], fields.encoded(), attached, /* deleted= */ false);
         } else {
             active.write(slot, batch.vectors(), vectors, row, fields.encoded(), attached);
         }
+    }
+
+    /** Returns the slot for a row that is about to be written as live, and updates the counts. */
+    private int slotToOverwrite(Ids ids, int row, long clock, int position) throws IOException {
+        int slot = active.find(ids, row);
+        if (slot != MemtableSnapshot.ABSENT) {
+            if (active.isDeleted(slot)) counter.recordTombstoneChange(false);
+            return slot;
+        }
+        LowerVersion lower = findBelow(ids, row);
+        if (lower != null) {
+            if (lower.tombstoned) counter.recordTombstoneChange(false);
+            return openSlot(ids, row, lower);
+        }
+        slot = active.openSlot(ids, row, false, clock, position);
+        counter.recordInsert(ids, row);
+        return slot;
+    }
+
+    /** Writes the contents that a row has after all its steps of a sequence. */
+    private void changeRow(Ids ids, NetChange change, long clock) throws IOException {
+        int row = change.index();
+        float[] vector = change.main(dimension);
+        byte[] fields = Fields.EMPTY.encoded();
+        EncodedAttachments attached = EncodedAttachments.NONE;
+        if (!change.replaces()) {
+            RowLocation before = Objects.requireNonNull(locate(ids, row));
+            float[] stored = before.verifiedVector(); // see patchRow
+            if (vector == null) vector = stored;
+            fields = before.fields();
+            attached = before.attachments().copy();
+        }
+        if (vector == null || vector.length != dimension) {
+            throw new IllegalStateException("vector dimension does not match the collection");
+        }
+        fields = FieldChange.apply(change.fields(), fields);
+        attached = change.applyTo(attached);
+        mayHoldAttachments |= !attached.isEmpty();
+        int slot = slotToOverwrite(ids, row, clock, change.position());
+        active.copyIn(slot, vector, fields, attached, /* deleted= */ false);
     }
 
     /**

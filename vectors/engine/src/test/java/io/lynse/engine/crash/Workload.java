@@ -58,7 +58,7 @@ record Workload(long seed) {
         int kind = random.nextInt(32);
         if (kind >= 27 && collection.dimension > 0) {
             RowChange change = RandomRowChanges.next(random, collection.rows, collection.dimension);
-            long clock = change instanceof RowChange.Replace ? lsn << 16 : 0;
+            long clock = change instanceof RowChange.Patch ? 0 : lsn << 16;
             return new Op.Attachment(collection.id, new AttachmentChange.ChangeRows(change, clock));
         }
         return switch (kind) {
