@@ -204,6 +204,7 @@ public final class EntryDecoder {
             }
             case PUT_ROWS -> changeRows(RowChangeWire.parsePut(payload));
             case PATCH_ROWS -> changeRows(RowChangeWire.parsePatch(payload));
+            case CHANGE_ROWS -> changeRows(RowChangeWire.parseSequence(payload));
             case APPEND_EVENTS,
                     DELETE_EVENTS,
                     REPLACE_REMOTE_BLOCK,
