@@ -47,6 +47,7 @@ import io.lynse.model.index.IndexParameters;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.text.TextQuery;
 
 import org.jspecify.annotations.Nullable;
@@ -498,7 +499,7 @@ public final class InMemoryDatabases
     @Override
     public SparseVector weighSparse(
             CollectionName name,
-            String field,
+            @Nullable String field,
             SparseVector query,
             RequestMemory memory,
             ReadContext reading,
@@ -647,5 +648,15 @@ public final class InMemoryDatabases
 
     static RowId missing(RowId id) {
         throw invalid("ids", "Invalid argument: external id " + id + " does not exist");
+    }
+
+    @Override
+    public Hits score(
+            CollectionName name,
+            ScoreRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        throw new LynseException(new LynseError.Unsupported("scorers need the engine"));
     }
 }

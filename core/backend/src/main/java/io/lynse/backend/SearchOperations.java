@@ -7,6 +7,7 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+import io.lynse.model.score.ScoreRequest;
 
 import java.util.List;
 
@@ -35,6 +36,19 @@ public interface SearchOperations {
             CollectionName name,
             Vectors queries,
             Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline);
+
+    /**
+     * Scores all live rows that match a filter, or the given candidates, and returns the best.
+     *
+     * @param memory the request memory to which the result is charged
+     * @throws io.lynse.error.LynseException InvalidArgument if the scorer does not suit its field
+     */
+    Hits score(
+            CollectionName name,
+            ScoreRequest request,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline);

@@ -103,12 +103,12 @@ public interface VectorFieldOperations {
             Deadline deadline);
 
     /**
-     * Returns the query multiplied by the IDF weights of a named sparse vector. Throws the same
-     * errors as a search with IDF.
+     * Returns the query multiplied by the IDF weights of a sparse vector. Throws the same errors as
+     * a search with IDF.
      */
     SparseVector weighSparse(
             CollectionName name,
-            String field,
+            @Nullable String field,
             SparseVector query,
             RequestMemory memory,
             ReadContext reading,

@@ -2,13 +2,17 @@ package io.lynse.coordinator.database;
 
 import io.lynse.backend.SearchOperations;
 import io.lynse.coordinator.collection.CatalogLookup;
+import io.lynse.coordinator.search.ScoreService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.score.VectorScorer;
 
 /**
  * Resolves the collection name and searches through {@link SearchService}. Retries if the
@@ -18,8 +22,10 @@ final class ClusterSearch implements SearchOperations {
 
     private final CatalogLookup catalog;
     private final SearchService searches;
+    private final ScoreService scores;
 
-    ClusterSearch(CatalogLookup catalog, SearchService searches) {
+    ClusterSearch(CatalogLookup catalog, SearchService searches, ScoreService scores) {
+        this.scores = scores;
         this.catalog = catalog;
         this.searches = searches;
     }
@@ -56,5 +62,27 @@ final class ClusterSearch implements SearchOperations {
                                 searches.batchSearch(
                                         collection, queries, options, memory, reading, deadline));
         return new BatchSearchResult(found.results(), found.holdsTextIds());
+    }
+
+    @Override
+    public Hits score(
+            CollectionName name,
+            ScoreRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name,
+                collection -> {
+                    if (request.scorer() instanceof VectorScorer scorer) {
+                        String field = scorer.definedField();
+                        scorer.requireFits(
+                                field == null
+                                        ? null
+                                        : catalog.requireVectorField(collection, field),
+                                collection.dimension());
+                    }
+                    return scores.score(collection, request, memory, reading, deadline);
+                });
     }
 }

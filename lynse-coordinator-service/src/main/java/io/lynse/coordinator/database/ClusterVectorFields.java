@@ -162,7 +162,7 @@ record ClusterVectorFields(
     @Override
     public SparseVector weighSparse(
             CollectionName name,
-            String field,
+            @Nullable String field,
             SparseVector query,
             RequestMemory memory,
             ReadContext reading,

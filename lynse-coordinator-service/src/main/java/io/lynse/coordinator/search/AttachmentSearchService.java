@@ -134,7 +134,7 @@ public final class AttachmentSearchService {
     /** Multiplies a query by the IDF weights of all groups. */
     public SparseVector weighSparse(
             CollectionImage collection,
-            String field,
+            @Nullable String field,
             SparseVector query,
             RequestMemory memory,
             ReadContext context,

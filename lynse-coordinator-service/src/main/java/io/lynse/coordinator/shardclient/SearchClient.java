@@ -9,10 +9,12 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 import io.lynse.wire.AttachedVectorWire;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.ScoreWire;
 import io.lynse.wire.TextWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CorpusStatistics;
@@ -176,6 +178,32 @@ public final class SearchClient {
                         SearchReply.parser(),
                         memory);
         return new GroupHits(List.of(hits(reply)), reply.getHoldsTextIds());
+    }
+
+    /** Runs a scorer. The member must support {@link io.lynse.model.FormatLevel#SCORERS}. */
+    public Hits score(
+            ReadFence fence,
+            CollectionId collection,
+            ScoreRequest request,
+            RequestMemory memory,
+            Deadline deadline) {
+        var message = ScoreWire.request(collection, request).setFence(fence.toMessage()).build();
+        // The message and its encoded form exist until the call ends.
+        long messageBytes = 2L * message.getSerializedSize();
+        memory.countHeap(messageBytes);
+        try {
+            return hits(
+                    receive(
+                            () ->
+                                    NodeCalls.exchange(
+                                            calls.stub(deadline).scoreRows(),
+                                            new BulkMessage(message),
+                                            memory),
+                            SearchReply.parser(),
+                            memory));
+        } finally {
+            memory.uncountHeap(messageBytes);
+        }
     }
 
     private <M> M receive(NodeCalls.Call<ByteBuffer> call, Parser<M> parser, RequestMemory memory) {

@@ -6,9 +6,11 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+import io.lynse.model.score.ScoreRequest;
 import io.lynse.shard.membership.NodeMembership;
 
 /** Searches the collections of this node. */
@@ -51,5 +53,16 @@ final class EngineSearch implements SearchOperations {
         return new BatchSearchResult(
                 engine.batchSearch(collection, queries, options, memory, deadline),
                 engine.stats(collection, false).holdsTextIds());
+    }
+
+    @Override
+    public Hits score(
+            CollectionName name,
+            ScoreRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        membership.checkDirectRead(reading);
+        return engine.score(catalog.collectionId(name), request, memory, deadline);
     }
 }

@@ -188,7 +188,7 @@ final class EngineVectorFields implements VectorFieldOperations {
     @Override
     public SparseVector weighSparse(
             CollectionName name,
-            String field,
+            @Nullable String field,
             SparseVector query,
             RequestMemory memory,
             ReadContext reading,

@@ -8,12 +8,15 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 import io.lynse.wire.AttachedVectorWire;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.ScoreWire;
 import io.lynse.wire.TextWire;
 import io.lynse.wire.Wire;
+import io.lynse.wire.v1.ScoreRowsRequest;
 import io.lynse.wire.v1.SearchOptions;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchSparseRequest;
@@ -101,6 +104,16 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
                 collection,
                 engine.searchVectorField(
                         collection, request.getField(), query, memory, Deadlines.untilCancelled()),
+                memory);
+    }
+
+    BulkMessage score(ScoreRowsRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        ScoreRequest decoded = Replies.decode("scorer", () -> ScoreWire.request(request));
+        return reply(
+                collection,
+                engine.score(collection, decoded, memory, Deadlines.untilCancelled()),
                 memory);
     }
 

@@ -39,6 +39,7 @@ public final class EngineResources implements AutoCloseable {
     final FlushResources flushes;
     final ComputePool searchPool;
     final QuantizedVectorCache quantizedVectors;
+    final ScanKernels kernels;
     final Searcher searcher;
     final ApproximateIndexes approximateIndexes;
     final NamedVectorSearcher namedVectors;
@@ -94,8 +95,9 @@ public final class EngineResources implements AutoCloseable {
         graphBuilds =
                 GraphBuilds.ofThisProcess(
                         memory.graphBytes(), memory.graphBuildBytes(), settings.kernels());
-        approximateIndexes = new ApproximateIndexes(codeIndexes, kernels(settings), graphBuilds);
-        searcher = new Searcher(searchPool, kernels(settings), quantizedVectors);
+        kernels = kernels(settings);
+        approximateIndexes = new ApproximateIndexes(codeIndexes, kernels, graphBuilds);
+        searcher = new Searcher(searchPool, kernels, quantizedVectors);
         namedVectors =
                 new NamedVectorSearcher(
                         searchPool, searcher, segmentIndexes, quantizedVectors, approximateIndexes);

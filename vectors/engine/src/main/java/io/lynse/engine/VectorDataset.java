@@ -47,6 +47,7 @@ final class VectorDataset implements Dataset {
 
     final OpenCollections collections;
     final CollectionReader reads;
+    final CollectionScorer scores;
     final WriteFilterGuard writeFilters;
     final CodeIndexer codeIndexer;
     private final EngineResources resources;
@@ -78,6 +79,7 @@ final class VectorDataset implements Dataset {
         updates = new CollectionUpdates(collections, catalog);
         var views = new ViewRunner(updates::catalog, collections, resources);
         reads = new CollectionReader(views, collections, resources);
+        scores = new CollectionScorer(views, resources.kernels);
         writeFilters = new WriteFilterGuard(views);
         fieldIndexer =
                 new BackgroundFieldIndexer(

@@ -18,6 +18,11 @@ public class SearchRoutes {
     }
 
     @Bean
+    ScoreController scoreController(RouteContext routeContext, Backend backend) {
+        return new ScoreController(routeContext, backend);
+    }
+
+    @Bean
     ProfileController profileController(RouteContext routeContext, Backend backend) {
         return new ProfileController(routeContext, backend);
     }

@@ -142,6 +142,22 @@ Search:
         vector: SparseVector
         idf: {type: boolean, default: false, description: Multiplies each query value by the inverse document frequency of its index in the collection.}
       params: *ranked
+    POST /score_search:
+      summary: Rank rows by examples or by MaxSim
+      description: Scores every row that matches the filter, or only the given ids. The strategy determines which of query, positive, negative and examples apply.
+      body:
+        <<: *topK
+        strategy: {type: string, enum: [nearest, best_score, sum_scores, discover, context, feedback], default: nearest}
+        query~: &anyVector {description: "A dense vector, a sparse vector, or a multivector as a list of dense vectors.", example: [1, 0]}
+        positive~: [*anyVector]
+        negative~: [*anyVector]
+        examples~: [*anyVector]
+        ratings~: [number]
+        coefficients~: [number]
+        vector_field: *vectorField
+        idf: {type: boolean, default: false, description: Weights sparse vectors by inverse document frequency.}
+        ids~: [Id]
+      params: *ranked
     POST /hybrid_search:
       summary: Fuse a vector search and a text search
       description: Requires vector, text or both. Without a vector, a collection with an embed_field embeds query_text. Each of text and query_text is the default of the other.

@@ -17,6 +17,7 @@ final class ShardKeys {
                     "operations",
                     "search_points",
                     "recommend_points",
+                    "discover_points",
                     "query_points",
                     "prefetch",
                     "lookup_from",

@@ -2,9 +2,9 @@ package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.VectorData;
-import io.lynse.qdrant.model.VectorSpace;
 
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,9 +12,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
-/** The vectors of a recommendation, all of one space, and the formulas of Qdrant's strategies. */
+/** The vectors of a recommendation, all of one space. */
 record Examples(List<VectorData> positive, List<VectorData> negative) {
     /** A map entry with its boxed key and value, and the component of the result. */
     private static final long SPARSE_SUM_BYTES = 96;
@@ -22,11 +21,6 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
     Examples {
         positive = List.copyOf(positive);
         negative = List.copyOf(negative);
-    }
-
-    Examples map(UnaryOperator<VectorData> change) {
-        return new Examples(
-                positive.stream().map(change).toList(), negative.stream().map(change).toList());
     }
 
     /**
@@ -41,7 +35,7 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
             addDense(positive, positiveWeight, sum);
             addDense(negative, negativeWeight, sum);
             var values = new float[sum.length];
-            for (int i = 0; i < sum.length; i++) values[i] = Similarity.finite(sum[i]);
+            for (int i = 0; i < sum.length; i++) values[i] = VectorScorer.finite(sum[i]);
             return new VectorData.Dense(values);
         }
         Map<Long, Double> sum = new HashMap<>();
@@ -52,7 +46,7 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
         int next = 0;
         for (var component : sum.entrySet()) {
             indices[next] = component.getKey();
-            values[next++] = Similarity.finite(component.getValue());
+            values[next++] = VectorScorer.finite(component.getValue());
         }
         return new VectorData.Sparse(SparseVector.keepingZeros(indices, values));
     }
@@ -92,31 +86,5 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
             for (int i = 0; i < values.size(); i++)
                 sum.merge(values.index(i), weight * values.value(i), Double::sum);
         }
-    }
-
-    /** Returns a score in (0, 1) if the closest example is positive, and in (-1, 0) otherwise. */
-    float bestScore(VectorSpace space, VectorData point) {
-        double bestPositive = best(positive, space, point);
-        double bestNegative = best(negative, space, point);
-        return (float)
-                (bestPositive > bestNegative ? sigmoid(bestPositive) : -sigmoid(bestNegative));
-    }
-
-    float sumOfScores(VectorSpace space, VectorData point) {
-        double sum = 0;
-        for (VectorData example : positive) sum += Similarity.between(space, example, point);
-        for (VectorData example : negative) sum -= Similarity.between(space, example, point);
-        return Similarity.finite(sum);
-    }
-
-    private static double best(List<VectorData> examples, VectorSpace space, VectorData point) {
-        double best = Double.NEGATIVE_INFINITY;
-        for (VectorData example : examples)
-            best = Math.max(best, Similarity.between(space, example, point));
-        return best;
-    }
-
-    private static double sigmoid(double similarity) {
-        return (similarity / (1 + Math.abs(similarity)) + 1) / 2;
     }
 }

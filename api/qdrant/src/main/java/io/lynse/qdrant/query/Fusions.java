@@ -2,6 +2,7 @@ package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.model.RowId;
+import io.lynse.model.score.VectorScorer;
 
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ final class Fusions {
     private static List<Hit> ranked(Map<RowId, Float> scores) {
         var comparisons = new int[1];
         return scores.entrySet().stream()
-                .map(entry -> new Hit(entry.getKey(), Similarity.finite(entry.getValue())))
+                .map(entry -> new Hit(entry.getKey(), VectorScorer.finite(entry.getValue())))
                 .sorted(
                         (a, b) -> {
                             if (++comparisons[0] % COMPARISONS_PER_CHECKPOINT == 0)

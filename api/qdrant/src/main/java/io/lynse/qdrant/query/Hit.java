@@ -31,6 +31,10 @@ record Hit(RowId id, float score, @Nullable Number orderValue, @Nullable Fields 
         this(id, score, null, null);
     }
 
+    Hit withScore(float other) {
+        return new Hit(id, other, orderValue, fields);
+    }
+
     Hit withoutFields() {
         return new Hit(id, score, orderValue, null);
     }

@@ -29,7 +29,7 @@ final class MarginalRelevance {
         var relevance = new float[count];
         for (int i = 0; i < count; i++) {
             relevance[i] =
-                    Similarity.between(space, query.nearest().vector(), candidates.get(i).vector());
+                    Scorers.similarity(space, query.nearest().vector(), candidates.get(i).vector());
         }
         // The highest similarity of each candidate to a selected one.
         var redundancy = new float[count];
@@ -48,7 +48,7 @@ final class MarginalRelevance {
                     redundancy[i] =
                             Math.max(
                                     redundancy[i],
-                                    Similarity.between(space, latest, candidates.get(i).vector()));
+                                    Scorers.similarity(space, latest, candidates.get(i).vector()));
                     gain = query.lambda() * gain - (1.0 - query.lambda()) * redundancy[i];
                 }
                 if (best < 0 || gain > bestGain) {

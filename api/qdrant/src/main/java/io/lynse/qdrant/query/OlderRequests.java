@@ -3,7 +3,10 @@ package io.lynse.qdrant.query;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.Points;
+import io.qdrant.client.grpc.Points.ContextExamplePair;
+import io.qdrant.client.grpc.Points.ContextInput;
 import io.qdrant.client.grpc.Points.DenseVector;
+import io.qdrant.client.grpc.Points.DiscoverPoints;
 import io.qdrant.client.grpc.Points.QueryPointGroups;
 import io.qdrant.client.grpc.Points.QueryPoints;
 import io.qdrant.client.grpc.Points.RecommendInput;
@@ -13,6 +16,7 @@ import io.qdrant.client.grpc.Points.RecommendStrategy;
 import io.qdrant.client.grpc.Points.SearchPointGroups;
 import io.qdrant.client.grpc.Points.SearchPoints;
 import io.qdrant.client.grpc.Points.SparseIndices;
+import io.qdrant.client.grpc.Points.VectorExample;
 import io.qdrant.client.grpc.Points.VectorInput;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Converts the search and recommend requests to the universal query that replaced them. */
+/**
+ * Converts the search, recommend and discover requests to the universal query that replaced them.
+ */
 final class OlderRequests {
     private OlderRequests() {}
 
@@ -68,6 +74,37 @@ final class OlderRequests {
                         .setWithVectors(request.getWithVectors());
         if (request.hasFilter()) query.setFilter(request.getFilter());
         if (request.hasScoreThreshold()) query.setScoreThreshold(request.getScoreThreshold());
+        if (request.hasLookupFrom()) query.setLookupFrom(request.getLookupFrom());
+        return query.build();
+    }
+
+    static QueryPoints convert(DiscoverPoints request) {
+        QdrantErrors.requireAtLeast("discover_request.limit", request.getLimit(), 1);
+        if (!request.hasTarget() && request.getContextCount() == 0)
+            throw QdrantErrors.badRequest("target and/or context_pairs must be specified");
+        var context = ContextInput.newBuilder();
+        for (ContextExamplePair pair : request.getContextList()) {
+            context.addPairsBuilder()
+                    .setPositive(input(pair.getPositive()))
+                    .setNegative(input(pair.getNegative()));
+        }
+        var query =
+                QueryPoints.newBuilder()
+                        .setUsing(request.getUsing())
+                        .setLimit(request.getLimit())
+                        .setOffset(request.getOffset())
+                        .setParams(request.getParams())
+                        .setWithPayload(request.getWithPayload())
+                        .setWithVectors(request.getWithVectors());
+        if (request.hasTarget()) {
+            query.getQueryBuilder()
+                    .getDiscoverBuilder()
+                    .setTarget(input(request.getTarget().getSingle()))
+                    .setContext(context);
+        } else {
+            query.getQueryBuilder().setContext(context);
+        }
+        if (request.hasFilter()) query.setFilter(request.getFilter());
         if (request.hasLookupFrom()) query.setLookupFrom(request.getLookupFrom());
         return query.build();
     }
@@ -162,6 +199,14 @@ final class OlderRequests {
                         ids.stream().map(id -> VectorInput.newBuilder().setId(id).build()),
                         vectors.stream().map(OlderRequests::input))
                 .toList();
+    }
+
+    private static VectorInput input(VectorExample example) {
+        return switch (example.getExampleCase()) {
+            case ID -> VectorInput.newBuilder().setId(example.getId()).build();
+            case VECTOR -> input(example.getVector());
+            case EXAMPLE_NOT_SET -> VectorInput.getDefaultInstance();
+        };
     }
 
     @SuppressWarnings("deprecation") // clients before 1.16 send the deprecated fields

@@ -2,6 +2,7 @@ package io.lynse.qdrant.query;
 
 import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
+import io.lynse.model.score.Objective;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.model.DocumentFound;
 import io.lynse.qdrant.model.PointIds;
@@ -14,23 +15,29 @@ import io.qdrant.client.grpc.Collections.Datatype;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.Points;
+import io.qdrant.client.grpc.Points.ContextInput;
+import io.qdrant.client.grpc.Points.DiscoverInput;
 import io.qdrant.client.grpc.Points.LookupLocation;
 import io.qdrant.client.grpc.Points.Mmr;
+import io.qdrant.client.grpc.Points.NaiveFeedbackStrategy;
 import io.qdrant.client.grpc.Points.NearestInputWithMmr;
 import io.qdrant.client.grpc.Points.PrefetchQuery;
 import io.qdrant.client.grpc.Points.QueryPoints;
 import io.qdrant.client.grpc.Points.RecommendInput;
-import io.qdrant.client.grpc.Points.RecommendStrategy;
+import io.qdrant.client.grpc.Points.RelevanceFeedbackInput;
 import io.qdrant.client.grpc.Points.Rrf;
 import io.qdrant.client.grpc.Points.SearchParams;
 import io.qdrant.client.grpc.Points.VectorInput;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Validates one query, and replaces its point ids with vectors. An instance is used once. */
 final class Planner {
@@ -184,10 +191,10 @@ final class Planner {
                         case UNRECOGNIZED -> throw QdrantErrors.unsupported("this kind of fusion");
                     };
             case RRF -> rankFusion(query.getRrf(), request.getPrefetchCount());
-            case DISCOVER -> throw QdrantErrors.unsupported("discover queries");
-            case CONTEXT -> throw QdrantErrors.unsupported("context queries");
+            case DISCOVER -> discover(request, query.getDiscover());
+            case CONTEXT -> context(request, query.getContext());
             case FORMULA -> throw QdrantErrors.unsupported("formula queries");
-            case RELEVANCE_FEEDBACK -> throw QdrantErrors.unsupported("relevance feedback queries");
+            case RELEVANCE_FEEDBACK -> feedback(request, query.getRelevanceFeedback());
         };
     }
 
@@ -252,27 +259,96 @@ final class Planner {
                     "query.recommend.positives, negatives",
                     "At least one positive or negative vector/id must be provided");
         }
-        QueryLimits.require("examples", count, QueryLimits.EXAMPLES_MAX);
-        VectorSpace space = space(request);
-        var examples =
-                new Examples(
-                        vectors(input.getPositiveList(), request, space),
-                        vectors(input.getNegativeList(), request, space));
+        List<VectorInput> inputs = new ArrayList<>(input.getPositiveList());
+        inputs.addAll(input.getNegativeList());
+        int positives = input.getPositiveCount();
         return switch (input.getStrategy()) {
-            case AverageVector -> {
-                if (examples.positive().isEmpty()) {
-                    throw QdrantErrors.wrongInput(
-                            "Positive vectors should not be empty with `average` strategy");
-                }
-                yield nearest(space, lookup.average(examples), request.getParams());
-            }
-            case BestScore, SumScores ->
-                    new Scoring.ByExamples(
-                            space,
-                            examples.map(vector -> prepare(vector, space)),
-                            input.getStrategy() == RecommendStrategy.SumScores);
+            case AverageVector -> average(request, inputs, positives);
+            case BestScore -> byVectors(request, inputs, new Objective.BestScore(positives));
+            case SumScores ->
+                    byVectors(
+                            request,
+                            inputs,
+                            Objective.WeightedSum.ofExamples(positives, count - positives));
             case UNRECOGNIZED -> throw QdrantErrors.unsupported("this recommendation strategy");
         };
+    }
+
+    private Scoring average(PrefetchQuery request, List<VectorInput> inputs, int positives) {
+        VectorSpace space = space(request);
+        List<VectorData> vectors = vectors(inputs, request, space);
+        if (positives == 0) {
+            throw QdrantErrors.wrongInput(
+                    "Positive vectors should not be empty with `average` strategy");
+        }
+        var examples =
+                new Examples(
+                        vectors.subList(0, positives), vectors.subList(positives, vectors.size()));
+        return nearest(space, lookup.average(examples), request.getParams());
+    }
+
+    private Scoring discover(PrefetchQuery request, DiscoverInput input) {
+        if (!input.hasTarget())
+            throw QdrantErrors.validation("query.discover.target", "a target is required");
+        List<VectorInput> inputs = new ArrayList<>(List.of(input.getTarget()));
+        inputs.addAll(flatten(input.getContext()));
+        return byVectors(request, inputs, new Objective.Discover());
+    }
+
+    private Scoring context(PrefetchQuery request, ContextInput input) {
+        if (input.getPairsCount() > 0)
+            return byVectors(request, flatten(input), new Objective.Context());
+        // Without pairs, every point that has the vector scores 0.
+        VectorSpace space = space(request);
+        return new Scoring.ByVectors(
+                space, List.of(Scorers.zero(space)), new Objective.WeightedSum(List.of(0.0)));
+    }
+
+    private static List<VectorInput> flatten(ContextInput context) {
+        return context.getPairsList().stream()
+                .flatMap(pair -> Stream.of(pair.getPositive(), pair.getNegative()))
+                .toList();
+    }
+
+    private Scoring feedback(PrefetchQuery request, RelevanceFeedbackInput input) {
+        String field = "query.relevance_feedback";
+        if (input.getFeedbackCount() == 0)
+            throw QdrantErrors.validation(
+                    field + ".feedback", "feedback elements must be non-empty");
+        if (!input.getStrategy().hasNaive())
+            throw QdrantErrors.validation(field + ".strategy", "a strategy is required");
+        NaiveFeedbackStrategy naive = input.getStrategy().getNaive();
+        if (!(naive.getB() >= 0)) {
+            throw QdrantErrors.validation(
+                    field + ".strategy.naive.b",
+                    "value " + naive.getB() + " invalid, must be 0.0 or larger");
+        }
+        // Checked before the weights, which take quadratic time.
+        QueryLimits.require("examples", 1 + input.getFeedbackCount(), QueryLimits.EXAMPLES_MAX);
+        List<VectorInput> inputs = new ArrayList<>(List.of(input.getTarget()));
+        var ratings = new float[input.getFeedbackCount()];
+        for (int i = 0; i < ratings.length; i++) {
+            inputs.add(input.getFeedback(i).getExample());
+            ratings[i] = input.getFeedback(i).getScore();
+            if (!Float.isFinite(ratings[i]))
+                throw QdrantErrors.validation(field + ".feedback.score", "must be a finite number");
+        }
+        return byVectors(
+                request,
+                inputs,
+                Objective.WeightedSum.ofFeedback(
+                        ratings, naive.getA(), naive.getB(), naive.getC()));
+    }
+
+    private Scoring byVectors(
+            PrefetchQuery request, List<VectorInput> inputs, Objective objective) {
+        VectorSpace space = space(request);
+        // A point that is named twice has one vector, which must be prepared only once.
+        var prepared = new IdentityHashMap<VectorData, VectorData>();
+        List<VectorData> vectors = new ArrayList<>(inputs.size());
+        for (VectorData vector : vectors(inputs, request, space))
+            vectors.add(prepared.computeIfAbsent(vector, _ -> prepare(vector, space)));
+        return new Scoring.ByVectors(space, vectors, objective);
     }
 
     private VectorSpace space(PrefetchQuery request) {
@@ -289,10 +365,12 @@ final class Planner {
     }
 
     /**
-     * Returns validated vectors that are not yet normalized, because Qdrant averages them first.
+     * Returns validated vectors in the order of the inputs. They are not yet normalized, because
+     * Qdrant averages them first.
      */
     private List<VectorData> vectors(
             List<VectorInput> inputs, PrefetchQuery request, VectorSpace space) {
+        QueryLimits.require("examples", inputs.size(), QueryLimits.EXAMPLES_MAX);
         VectorSpace unchanged =
                 space instanceof VectorSpace.Dense dense
                         ? new VectorSpace.Dense(
@@ -328,8 +406,15 @@ final class Planner {
             }
         }
         if (!ids.isEmpty()) {
-            for (VectorData stored : storedVectors(ids, request))
-                vectors.add(prepare(stored, unchanged));
+            Iterator<VectorData> stored = storedVectors(ids, request).iterator();
+            var checked = new IdentityHashMap<VectorData, VectorData>();
+            for (int i = 0; i < inputs.size(); i++) {
+                if (inputs.get(i).hasId())
+                    vectors.add(
+                            i,
+                            checked.computeIfAbsent(
+                                    stored.next(), each -> prepare(each, unchanged)));
+            }
         }
         return vectors;
     }
@@ -352,7 +437,7 @@ final class Planner {
             if (row == null) throw QdrantErrors.missingPoint(id);
             // As in Qdrant, a missing point is reported before an unknown vector name.
             VectorData vector =
-                    decoded.computeIfAbsent(id, _ -> Similarity.vectorOf(row, source.vector(name)));
+                    decoded.computeIfAbsent(id, _ -> Scorers.vectorOf(row, source.vector(name)));
             if (vector == null)
                 throw QdrantErrors.notFound(
                         "Vector with name \"" + name + "\" for point not found");

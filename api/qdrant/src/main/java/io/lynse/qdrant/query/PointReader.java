@@ -42,20 +42,15 @@ record PointReader(Backend backend, Schema schema, Call call) {
     private static final int PAGE_COMPONENTS = 1 << 20;
 
     /**
-     * Visits the first {@code limit} points that match, in the order of their ids, without
-     * payloads.
+     * Visits the first {@code limit} points that match, in the order of their ids, without payloads
+     * and vectors.
      */
-    void scan(
-            @Nullable Condition where,
-            long limit,
-            boolean withVectors,
-            Consumer<WholeRow> visitor) {
-        int pageRows = withVectors ? vectorPageRows() : ID_PAGE_ROWS;
+    void scan(@Nullable Condition where, long limit, Consumer<WholeRow> visitor) {
         RowId last = null;
         long remaining = limit;
         while (remaining > 0) {
             // The start of a page is inclusive, so it normally repeats the last row.
-            int wanted = 1 + (int) Math.min(remaining, pageRows - 1);
+            int wanted = 1 + (int) Math.min(remaining, ID_PAGE_ROWS - 1);
             try (RequestMemory memory = call.memory().sibling()) {
                 List<WholeRow> page =
                         backend.filters()
@@ -65,7 +60,7 @@ record PointReader(Backend backend, Schema schema, Call call) {
                                         where,
                                         wanted,
                                         false,
-                                        withVectors,
+                                        false,
                                         memory,
                                         call.reading(),
                                         call.deadline());

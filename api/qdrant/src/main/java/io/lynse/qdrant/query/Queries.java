@@ -16,6 +16,10 @@ import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.point.Projection;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.Points.BatchResult;
+import io.qdrant.client.grpc.Points.DiscoverBatchPoints;
+import io.qdrant.client.grpc.Points.DiscoverBatchResponse;
+import io.qdrant.client.grpc.Points.DiscoverPoints;
+import io.qdrant.client.grpc.Points.DiscoverResponse;
 import io.qdrant.client.grpc.Points.GroupsResult;
 import io.qdrant.client.grpc.Points.PointGroup;
 import io.qdrant.client.grpc.Points.QueryBatchPoints;
@@ -49,7 +53,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Serves the query, search and recommend requests, with their batches and groups. */
+/** Serves the query, search, recommend and discover requests, with their batches and groups. */
 public final class Queries {
     private final Backend backend;
     private final Limits limits;
@@ -91,6 +95,16 @@ public final class Queries {
                                 .build());
     }
 
+    public DiscoverResponse discover(DiscoverPoints request, Call call) {
+        return schemas.with(
+                request.getCollectionName(),
+                call,
+                schema ->
+                        DiscoverResponse.newBuilder()
+                                .addAllResult(run(OlderRequests.convert(request), schema, call))
+                                .build());
+    }
+
     public QueryBatchResponse queryBatch(QueryBatchPoints request, Call call) {
         return QueryBatchResponse.newBuilder()
                 .addAllResult(
@@ -119,6 +133,17 @@ public final class Queries {
                         runAll(
                                 request.getCollectionName(),
                                 request.getRecommendPointsList(),
+                                OlderRequests::convert,
+                                call))
+                .build();
+    }
+
+    public DiscoverBatchResponse discoverBatch(DiscoverBatchPoints request, Call call) {
+        return DiscoverBatchResponse.newBuilder()
+                .addAllResult(
+                        runAll(
+                                request.getCollectionName(),
+                                request.getDiscoverPointsList(),
                                 OlderRequests::convert,
                                 call))
                 .build();

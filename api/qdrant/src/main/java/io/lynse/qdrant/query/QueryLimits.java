@@ -1,5 +1,6 @@
 package io.lynse.qdrant.query;
 
+import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.model.QdrantErrors;
 
 /** The limits of one request. {@code --max-top-k} also limits the result of every stage. */
@@ -13,8 +14,8 @@ public final class QueryLimits {
     /** The maximum number of queries in a batch. */
     public static final int BATCH_MAX = 10_000;
 
-    /** The maximum number of examples of one recommendation. */
-    public static final int EXAMPLES_MAX = 1_000;
+    /** The maximum number of vectors and point ids in one query, including its target. */
+    public static final int EXAMPLES_MAX = VectorScorer.VECTORS_MAX;
 
     /** The maximum number of candidates for MMR, as in Qdrant. */
     public static final int MMR_CANDIDATES_MAX = 16_384;

@@ -3,6 +3,7 @@ package io.lynse.qdrant.query;
 import io.lynse.model.OrderedId;
 import io.lynse.model.RowId;
 import io.lynse.model.ValueOrder;
+import io.lynse.model.score.Objective;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 
@@ -32,10 +33,9 @@ sealed interface Scoring {
      */
     record Diverse(Nearest nearest, int candidates, float lambda) implements Scoring {}
 
-    /**
-     * Compares each point with every example: Qdrant's {@code best_score} and {@code sum_scores}.
-     */
-    record ByExamples(VectorSpace space, Examples examples, boolean sums) implements Scoring {}
+    /** Compares each point with every vector: a recommendation, discovery, context or feedback. */
+    record ByVectors(VectorSpace space, List<VectorData> vectors, Objective objective)
+            implements Scoring {}
 
     /**
      * @param weights one weight for each prefetch
@@ -58,7 +58,7 @@ sealed interface Scoring {
             case Nearest nearest ->
                     nearest.space().higherIsBetter() ? Hit.HIGHEST_FIRST : Hit.LOWEST_FIRST;
             case Diverse diverse -> order(diverse.nearest());
-            case ByExamples _, RankFusion _, ScoreFusion _ -> Hit.HIGHEST_FIRST;
+            case ByVectors _, RankFusion _, ScoreFusion _ -> Hit.HIGHEST_FIRST;
         };
     }
 }

@@ -6,13 +6,16 @@ import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Condition;
 import io.lynse.model.Hits;
+import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.ValueOrder;
-import io.lynse.model.WholeRow;
-import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.SparseWeighting;
 import io.lynse.model.field.Fields;
+import io.lynse.model.score.Candidates;
+import io.lynse.model.score.Objective;
+import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.score.Scorer;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.Schema;
@@ -26,11 +29,9 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.function.DoubleUnaryOperator;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Runs the stages of one query, and charges their results to the memory of its call. */
@@ -67,13 +68,13 @@ final class StageRunner {
         List<Hit> hits =
                 switch (stage.scoring()) {
                     case Scoring.ById _ -> firstById(stage.where(), limit);
-                    case Scoring.Sample _ -> sample(stage.where(), sources, limit);
-                    case Scoring.ByValue(ValueOrder order) ->
-                            best(stage, sources, limit, where -> firstByValue(order, where, limit));
+                    case Scoring.Sample _ -> sample(stage, sources, limit, wantsFields);
+                    case Scoring.ByValue(ValueOrder order) -> byValue(stage, order, sources, limit);
                     case Scoring.Nearest nearest ->
                             nearest(stage, nearest, sources, limit, wantsFields);
                     case Scoring.Diverse diverse -> diverse(stage, diverse, sources, limit);
-                    case Scoring.ByExamples query -> byExamples(stage, query, sources, limit);
+                    case Scoring.ByVectors query ->
+                            byVectors(stage, query, sources, limit, wantsFields);
                     case Scoring.RankFusion(long k, List<Float> weights) ->
                             fuse(
                                     () -> Fusions.byRank(sources, k, weights),
@@ -97,18 +98,14 @@ final class StageRunner {
         if (hits.size() > limits.topKMax()) limits.topK(field, requested);
     }
 
-    /** Ranks the results of the prefetches, or all points that match if there is no prefetch. */
-    private List<Hit> best(
-            Stage stage,
-            List<List<Hit>> sources,
-            int limit,
-            Function<@Nullable Condition, List<Hit>> ranking) {
-        if (sources.isEmpty()) return ranking.apply(stage.where());
+    /** Orders the results of the prefetches, or all points that match if there is no prefetch. */
+    private List<Hit> byValue(Stage stage, ValueOrder order, List<List<Hit>> sources, int limit) {
+        if (sources.isEmpty()) return firstByValue(order, stage.where(), limit);
         List<Hit> best = List.of();
         for (Condition part :
                 Computations.run(call, () -> Conditions.hasIdInParts(distinctIds(sources)))) {
             best =
-                    Stream.concat(best.stream(), ranking.apply(part).stream())
+                    Stream.concat(best.stream(), firstByValue(order, part, limit).stream())
                             .sorted(Scoring.order(stage.scoring()))
                             .limit(limit)
                             .toList();
@@ -131,12 +128,63 @@ final class StageRunner {
             List<List<Hit>> sources,
             int limit,
             boolean withFields) {
+        VectorSpace space = query.space();
+        if (!sources.isEmpty()) {
+            Scorer scorer = scorer(space, List.of(query.vector()), new Objective.Nearest());
+            List<Hit> hits =
+                    score(scorer, stage, candidates(sources), limit, withFields).stream()
+                            .map(hit -> hit.withScore(Scorers.nearestScore(space, hit.score())))
+                            .toList();
+            return cut(hits, stage.threshold(), space);
+        }
         // A wider beam than the largest result would bypass --max-top-k.
         var approximate = new Query.Options(limit, withFields, bounded(query.beam()));
-        Query.Options options =
-                query.exact() || !sources.isEmpty() ? approximate.exactly() : approximate;
-        List<Hit> hits = best(stage, sources, limit, where -> search(query, options.where(where)));
-        return cut(hits, stage.threshold(), query.space());
+        Query.Options options = query.exact() ? approximate.exactly() : approximate;
+        return cut(search(query, options.where(stage.where())), stage.threshold(), space);
+    }
+
+    /** Returns the results of the prefetches, or null if the stage has no prefetch. */
+    private @Nullable Candidates candidates(List<List<Hit>> sources) {
+        if (sources.isEmpty()) return null;
+        return Candidates.of(Computations.run(call, () -> Ids.of(distinctIds(sources))));
+    }
+
+    /**
+     * Runs a scorer on the shards.
+     *
+     * @param candidates the results of the prefetches, which have passed the stage's filter, or
+     *     null to score all points that match it
+     */
+    private List<Hit> score(
+            Scorer scorer,
+            Stage stage,
+            @Nullable Candidates candidates,
+            int limit,
+            boolean withFields) {
+        Condition where = candidates == null ? stage.where() : null;
+        var request = new ScoreRequest(scorer, where, candidates, limit, withFields);
+        Hits found =
+                backend.search()
+                        .score(
+                                schema.name(),
+                                request,
+                                call.memory(),
+                                call.reading(),
+                                call.deadline());
+        return toHits(found, withFields, score -> score);
+    }
+
+    private static List<Hit> toHits(Hits found, boolean withFields, DoubleUnaryOperator convert) {
+        List<Hit> hits = new ArrayList<>(found.size());
+        for (int i = 0; i < found.size(); i++) {
+            float score = (float) convert.applyAsDouble(found.scores()[i]);
+            Fields fields =
+                    withFields
+                            ? Objects.requireNonNullElse(found.fields().get(i), Fields.EMPTY)
+                            : null;
+            hits.add(new Hit(found.ids().get(i), score, null, fields));
+        }
+        return hits;
     }
 
     private List<Hit> search(Scoring.Nearest query, Query.Options options) {
@@ -159,19 +207,13 @@ final class StageRunner {
                                             call.reading(),
                                             call.deadline());
                 };
-        List<Hit> hits = new ArrayList<>(found.size());
-        for (int i = 0; i < found.size(); i++) {
-            float score =
-                    query.space() instanceof VectorSpace.Dense dense
-                            ? dense.score(found.scores()[i])
-                            : found.scores()[i];
-            Fields fields =
-                    options.withFields()
-                            ? Objects.requireNonNullElse(found.fields().get(i), Fields.EMPTY)
-                            : null;
-            hits.add(new Hit(found.ids().get(i), score, null, fields));
-        }
-        return hits;
+        return toHits(
+                found,
+                options.withFields(),
+                score ->
+                        query.space() instanceof VectorSpace.Dense dense
+                                ? dense.score((float) score)
+                                : score);
     }
 
     private Hits searchDense(VectorSpace.Dense space, Query query) {
@@ -228,9 +270,9 @@ final class StageRunner {
                     false,
                     true,
                     (hit, row) -> {
-                        VectorData vector = Similarity.vectorOf(row, query.nearest().space());
+                        VectorData vector = Scorers.vectorOf(row, query.nearest().space());
                         if (vector == null) return;
-                        memory.countHeap(heapBytes(vector));
+                        memory.countHeap(Scorers.toQuery(vector).bytes());
                         candidates.add(new MarginalRelevance.Candidate(hit, vector));
                     });
             return Computations.run(
@@ -241,30 +283,21 @@ final class StageRunner {
         }
     }
 
-    private static long heapBytes(VectorData vector) {
-        return switch (vector) {
-            case VectorData.Dense(float[] values) -> (long) values.length * Float.BYTES;
-            case VectorData.Sparse(SparseVector values) ->
-                    (long) values.size() * (Integer.BYTES + Float.BYTES);
-        };
+    private List<Hit> byVectors(
+            Stage stage,
+            Scoring.ByVectors query,
+            List<List<Hit>> sources,
+            int limit,
+            boolean withFields) {
+        Scorer scorer = scorer(query.space(), query.vectors(), query.objective());
+        List<Hit> hits = score(scorer, stage, candidates(sources), limit, withFields);
+        // Qdrant compares the threshold in the order of the distance, even for these scores.
+        return cut(hits, stage.threshold(), query.space());
     }
 
-    private List<Hit> byExamples(
-            Stage stage, Scoring.ByExamples query, List<List<Hit>> sources, int limit) {
-        VectorSpace space = query.space();
-        Examples examples = query.examples().map(example -> weigh(example, space));
-        ToDoubleFunction<WholeRow> scorer =
-                row -> {
-                    VectorData vector = Similarity.vectorOf(row, space);
-                    if (vector == null) return Double.NaN;
-                    return query.sums()
-                            ? examples.sumOfScores(space, vector)
-                            : examples.bestScore(space, vector);
-                };
-        return cut(
-                best(stage, sources, limit, where -> highest(where, limit, true, scorer)),
-                stage.threshold(),
-                space);
+    private Scorer scorer(VectorSpace space, List<VectorData> vectors, Objective objective) {
+        return Scorers.of(
+                space, vectors.stream().map(vector -> weigh(vector, space)).toList(), objective);
     }
 
     private VectorData weigh(VectorData vector, VectorSpace space) {
@@ -280,40 +313,13 @@ final class StageRunner {
                                 call.deadline()));
     }
 
-    /** Scores every point that matches, and returns the best. A score of NaN skips the point. */
-    private List<Hit> highest(
-            @Nullable Condition where,
-            int limit,
-            boolean withVectors,
-            ToDoubleFunction<WholeRow> scorer) {
-        var worstFirst = new PriorityQueue<>(Hit.HIGHEST_FIRST.reversed());
-        try (RequestMemory memory = call.memory().sibling()) {
-            reader.scan(
-                    where,
-                    Long.MAX_VALUE,
-                    withVectors,
-                    row -> {
-                        float score = (float) scorer.applyAsDouble(row);
-                        if (Float.isNaN(score)) return;
-                        worstFirst.add(new Hit(row.id(), score));
-                        if (worstFirst.size() > limit) {
-                            worstFirst.remove();
-                        } else {
-                            memory.countHeap(Hit.HEAP_BYTES);
-                        }
-                    });
-            return worstFirst.stream().sorted(Hit.HIGHEST_FIRST).toList();
-        }
-    }
-
-    /** The points with the highest random scores are a uniform sample. */
-    private List<Hit> sample(@Nullable Condition where, List<List<Hit>> sources, int limit) {
-        ToDoubleFunction<WholeRow> random = _ -> ThreadLocalRandom.current().nextDouble();
-        Stream<Hit> shuffled =
+    private List<Hit> sample(Stage stage, List<List<Hit>> sources, int limit, boolean withFields) {
+        var shuffle = new Scorer.Shuffle(ThreadLocalRandom.current().nextLong());
+        List<Hit> shuffled =
                 sources.isEmpty()
-                        ? highest(where, limit, false, random).stream()
-                        : Computations.run(call, () -> shuffledHits(sources)).stream();
-        return shuffled.limit(limit).map(hit -> new Hit(hit.id(), Hit.UNSCORED)).toList();
+                        ? score(shuffle, stage, null, limit, withFields)
+                        : Computations.run(call, () -> shuffledHits(sources));
+        return shuffled.stream().limit(limit).map(hit -> hit.withScore(Hit.UNSCORED)).toList();
     }
 
     private static List<Hit> shuffledHits(List<List<Hit>> sources) {
@@ -328,7 +334,6 @@ final class StageRunner {
             reader.scan(
                     where,
                     limit,
-                    false,
                     row -> {
                         memory.countHeap(Hit.HEAP_BYTES);
                         hits.add(new Hit(row.id(), Hit.UNSCORED));

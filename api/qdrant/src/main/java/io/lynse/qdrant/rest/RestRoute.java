@@ -8,6 +8,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common.PointId;
+import io.qdrant.client.grpc.Points.DiscoverBatchPoints;
 import io.qdrant.client.grpc.Points.GetPoints;
 import io.qdrant.client.grpc.Points.GetResponse;
 import io.qdrant.client.grpc.Points.QueryBatchPoints;
@@ -137,6 +138,9 @@ public final class RestRoute {
                             .forEach(search -> search.setCollectionName(batch.getCollectionName()));
             case RecommendBatchPoints.Builder batch ->
                     batch.getRecommendPointsBuilderList()
+                            .forEach(search -> search.setCollectionName(batch.getCollectionName()));
+            case DiscoverBatchPoints.Builder batch ->
+                    batch.getDiscoverPointsBuilderList()
                             .forEach(search -> search.setCollectionName(batch.getCollectionName()));
             default -> {}
         }

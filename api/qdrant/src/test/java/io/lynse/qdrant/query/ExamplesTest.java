@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.http.error.HttpRejection;
+import io.lynse.model.score.Objective;
 import io.lynse.qdrant.model.VectorData;
 import io.qdrant.client.grpc.Collections.Distance;
 
@@ -19,6 +20,7 @@ import java.util.List;
 class ExamplesTest {
     private static final List<VectorData> POSITIVE = List.of(dense(1, 0), dense(3, 0));
     private static final Examples BOTH = new Examples(POSITIVE, List.of(dense(0, 1)));
+    private static final Objective SUM = Objective.WeightedSum.ofExamples(2, 1);
 
     @Test
     void theAverageMovesAwayFromTheNegativeMean() {
@@ -44,15 +46,20 @@ class ExamplesTest {
 
     @Test
     void theBestScoreIsNegativeUnlessAPositiveExampleIsClosest() {
-        assertThat(BOTH.bestScore(plane(Distance.Dot), dense(1, 0))).isEqualTo(0.875f);
-        assertThat(BOTH.bestScore(plane(Distance.Dot), dense(0, 1))).isEqualTo(-0.75f);
-        assertThat(BOTH.bestScore(plane(Distance.Dot), dense(1, 3))).isEqualTo(-0.875f);
+        assertThat(score(new Objective.BestScore(2), Distance.Dot, 1, 0)).isEqualTo(0.875f);
+        assertThat(score(new Objective.BestScore(2), Distance.Dot, 0, 1)).isEqualTo(-0.75f);
+        assertThat(score(new Objective.BestScore(2), Distance.Dot, 1, 3)).isEqualTo(-0.875f);
     }
 
     @Test
     void theSumSubtractsNegativeExamplesAndNegatesDistances() {
-        assertThat(BOTH.sumOfScores(plane(Distance.Dot), dense(1, 2))).isEqualTo(1 + 3 - 2);
-        assertThat(BOTH.sumOfScores(plane(Distance.Euclid), dense(1, 2))).isEqualTo(-4 - 8 + 2);
-        assertThat(BOTH.sumOfScores(plane(Distance.Manhattan), dense(1, 2))).isEqualTo(-2 - 4 + 2);
+        assertThat(score(SUM, Distance.Dot, 1, 2)).isEqualTo(1 + 3 - 2);
+        assertThat(score(SUM, Distance.Euclid, 1, 2)).isEqualTo(-4 - 8 + 2);
+        assertThat(score(SUM, Distance.Manhattan, 1, 2)).isEqualTo(-2 - 4 + 2);
+    }
+
+    private static float score(Objective objective, Distance distance, float... point) {
+        List<VectorData> examples = List.of(dense(1, 0), dense(3, 0), dense(0, 1));
+        return Scorers.of(plane(distance), examples, objective).score(point, _ -> {});
     }
 }

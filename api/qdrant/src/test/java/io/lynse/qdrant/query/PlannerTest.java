@@ -144,7 +144,12 @@ class PlannerTest {
                     query { recommend {} } | 422 | query.recommend
                     query { recommend { negative { id { num: 1 } } } } | 400 | Positive
                     query { nearest { multi_dense {} } } | 400 | multivectors
-                    query { discover {} } | 400 | discover
+                    query { discover {} } | 422 | query.discover.target
+                    query { context { pairs { positive { id { num: 1 } } } } } | 400 | missing
+                    query { relevance_feedback {} } | 422 | feedback
+                    query { relevance_feedback { feedback {} } } | 422 | strategy
+                    query { relevance_feedback { feedback {} strategy { naive { b: -1 } } } } | 422 | naive.b
+                    query { relevance_feedback { feedback { score: nan } strategy { naive {} } } } | 422 | score
                     query { formula {} } | 400 | formula
                     """)
     void rejects(String request, int status, String named) {

@@ -1,6 +1,11 @@
 package io.lynse.model.score;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Combines the similarities between a row and the vectors of a {@link VectorScorer} into one score.
@@ -18,6 +23,22 @@ public sealed interface Objective {
 
     /** The similarity to the only vector. */
     record Nearest() implements Objective {
+        @Override
+        public boolean accepts(int vectors) {
+            return vectors == 1;
+        }
+
+        @Override
+        public double combine(float[] similarities) {
+            return similarities[0];
+        }
+    }
+
+    /**
+     * The similarity of the only vector to the row, with the row as the query. It differs from
+     * {@link Nearest} only for multivectors, because MaxSim is not symmetric.
+     */
+    record ReverseNearest() implements Objective {
         @Override
         public boolean accepts(int vectors) {
             return vectors == 1;
@@ -57,11 +78,47 @@ public sealed interface Objective {
     /**
      * The sum of the similarities, each multiplied by the weight of its vector.
      *
-     * @param weights one finite weight for each vector
+     * @param weights one weight for each vector, within the range of float32
      */
     record WeightedSum(List<Double> weights) implements Objective {
         public WeightedSum {
             weights = List.copyOf(weights);
+            // Within this range, no sum overflows a double.
+            if (!weights.stream().allMatch(weight -> Math.abs(weight) <= Float.MAX_VALUE)) {
+                throw new LynseException(
+                        LynseError.invalid(
+                                "query",
+                                "query: the weight of an example exceeds the range of float32; use"
+                                        + " smaller feedback scores or coefficients"));
+            }
+        }
+
+        /** Adds the similarities to positive examples, and subtracts those to the negative ones. */
+        public static WeightedSum ofExamples(int positives, int negatives) {
+            return new WeightedSum(
+                    IntStream.range(0, positives + negatives)
+                            .mapToObj(i -> i < positives ? 1.0 : -1.0)
+                            .toList());
+        }
+
+        /**
+         * Relevance feedback. The vectors are a target, followed by rated examples. The target has
+         * the weight {@code a}. Each pair of examples whose ratings differ by {@code d} adds {@code
+         * c * d^b} to the weight of the better one, and subtracts it from that of the other.
+         */
+        public static WeightedSum ofFeedback(float[] ratings, double a, double b, double c) {
+            var weights = new double[1 + ratings.length];
+            weights[0] = a;
+            for (int better = 0; better < ratings.length; better++) {
+                for (int worse = 0; worse < ratings.length; worse++) {
+                    double difference = (double) ratings[better] - ratings[worse];
+                    if (difference <= 0) continue;
+                    double weight = c * StrictMath.pow(difference, b);
+                    weights[1 + better] += weight;
+                    weights[1 + worse] -= weight;
+                }
+            }
+            return new WeightedSum(Arrays.stream(weights).boxed().toList());
         }
 
         @Override

@@ -3,6 +3,10 @@ package io.lynse.model.score;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Vectors;
+import io.lynse.model.WholeRow;
+import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /**
  * Compares one vector of each row with every query vector, and combines the similarities. A row
@@ -43,9 +48,7 @@ public record VectorScorer(
         if (!METRICS.contains(metric)) {
             throw invalid("the metric " + metric + " is not supported; use IP, COSINE, L2 or L1");
         }
-        if (vectors.isEmpty() || vectors.size() > VECTORS_MAX) {
-            throw invalid("expected 1 to " + VECTORS_MAX + " vectors, got " + vectors.size());
-        }
+        requireCount(vectors.size());
         if (!objective.accepts(vectors.size())) {
             throw invalid(vectors.size() + " vectors do not suit " + objective);
         }
@@ -56,14 +59,97 @@ public record VectorScorer(
         for (QueryVector vector : vectors) validate(vector, vectors.getFirst());
     }
 
+    /**
+     * Checks the number of query vectors, so that a caller can refuse a request before other work.
+     *
+     * @throws LynseException InvalidArgument if it is out of range
+     */
+    public static void requireCount(int vectors) {
+        if (vectors < 1 || vectors > VECTORS_MAX)
+            throw invalid("expected 1 to " + VECTORS_MAX + " vectors, got " + vectors);
+    }
+
     /** Returns the dimension of the dense vectors or multivectors, or 0 for sparse vectors. */
     public int dimension() {
         return dimensionOf(vectors.getFirst());
     }
 
+    /** Returns the name of the field that must be defined, or null for main and sparse vectors. */
+    public @Nullable String definedField() {
+        return vectors.getFirst() instanceof QueryVector.Sparse ? null : field;
+    }
+
+    /**
+     * Checks that the query vectors suit the stored ones.
+     *
+     * @param definition the {@linkplain #definedField field}, or null if there is none
+     * @param mainDimension the dimension of the main vector, or 0 if no row has set it
+     * @throws LynseException InvalidArgument if they differ in kind or dimension
+     */
+    public void requireFits(@Nullable VectorField definition, int mainDimension) {
+        if (vectors.getFirst() instanceof QueryVector.Sparse) return;
+        boolean multivectors = false;
+        if (multivectors != vectors.getFirst() instanceof QueryVector.Multi) {
+            throw invalid(
+                    "the vector field '%s' requires %s"
+                            .formatted(
+                                    definition == null ? VectorField.DEFAULT_NAME : field,
+                                    multivectors ? "multivectors" : "single vectors"));
+        }
+        int expected = definition == null ? mainDimension : definition.dimension();
+        if (expected != 0 && expected != dimension())
+            throw invalid("Dimension mismatch: expected " + expected + ", got " + dimension());
+    }
+
     /** Returns the score of a row from its similarity to each query vector. */
-    public float score(float[] similarities) {
+    public float combine(float[] similarities) {
         return finite(objective.combine(similarities));
+    }
+
+    /**
+     * Returns the score of a dense vector, which has the dimension of the dense query vectors.
+     *
+     * @param work receives the number of components of each comparison, and may throw
+     */
+    public float score(float[] stored, IntConsumer work) {
+        var similarities = new float[vectors.size()];
+        for (int i = 0; i < similarities.length; i++) {
+            work.accept(stored.length);
+            float[] query = ((QueryVector.Dense) vectors.get(i)).values();
+            similarities[i] = Similarity.between(metric, query, stored);
+        }
+        return combine(similarities);
+    }
+
+    /**
+     * Returns the score of a sparse vector. As in a sparse search, {@link Objective.Nearest} gives
+     * NaN if the vector shares no index with the query.
+     */
+    public float score(SparseVector stored, IntConsumer work) {
+        float ifDisjoint = objective instanceof Objective.Nearest ? Float.NaN : 0;
+        var similarities = new float[vectors.size()];
+        for (int i = 0; i < similarities.length; i++) {
+            SparseVector query = ((QueryVector.Sparse) vectors.get(i)).values();
+            work.accept(1 + query.size() + stored.size());
+            similarities[i] = Similarity.between(query, stored, ifDisjoint);
+        }
+        return combine(similarities);
+    }
+
+    /** Returns the score of a row's dense or sparse vector, or NaN if the row has none. */
+    public float score(WholeRow row, IntConsumer work) {
+        if (vectors.getFirst() instanceof QueryVector.Sparse) {
+            SparseVector stored = sparseOf(row.attachments());
+            return stored == null ? Float.NaN : score(stored, work);
+        }
+        float[] stored = field == null ? row.vector() : row.attachments().namedVectors().get(field);
+        return stored == null || stored.length != dimension() ? Float.NaN : score(stored, work);
+    }
+
+    /** Returns the sparse vector that this scorer reads, or null if the row has none. */
+    public @Nullable SparseVector sparseOf(EncodedAttachments row) {
+        if (field != null) return row.namedSparse(field);
+        return row.hasSparse() ? row.sparse() : null;
     }
 
     /**

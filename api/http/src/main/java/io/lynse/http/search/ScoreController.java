@@ -1,0 +1,129 @@
+package io.lynse.http.search;
+
+import io.lynse.backend.Backend;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.AllowsPartial;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.HitWindow;
+import io.lynse.http.route.RequestValues;
+import io.lynse.http.route.ResponseLimit;
+import io.lynse.http.route.RouteContext;
+import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.RoutePolicy;
+import io.lynse.http.routetable.Trait;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.Metric;
+import io.lynse.model.score.Candidates;
+import io.lynse.model.score.QueryVector;
+import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.score.VectorScorer;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The route that ranks rows with a scorer: by examples, by MaxSim, or as a rescoring stage. */
+@Controller
+final class ScoreController {
+
+    private final RouteContext context;
+    private final Backend backend;
+
+    ScoreController(RouteContext context, Backend backend) {
+        this.context = context;
+        this.backend = backend;
+    }
+
+    @PostMapping("/score_search")
+    @RoutePolicy(
+            access = Access.READ,
+            traits = {Trait.SCOPED, Trait.COUNTS_AS_SEARCH})
+    Envelope score(
+            JsonObject body,
+            RequestMemory memory,
+            @AllowsPartial ReadContext reading,
+            Deadline deadline) {
+        CollectionName name = body.collection();
+        var window = HitWindow.of(context.limits(), body);
+        ScoreStrategy.Inputs inputs = ScoreStrategy.read(body);
+        List<QueryVector> vectors = inputs.vectors();
+        String field = RequestValues.namedField(body.textOrNull("vector_field"));
+        Metric metric =
+                vectors.getFirst() instanceof QueryVector.Sparse ? Metric.IP : metric(name, field);
+        if (body.flag("idf", false))
+            vectors = weigh(name, field, vectors, memory, reading, deadline);
+        var request =
+                new ScoreRequest(
+                        new VectorScorer(field, metric, vectors, inputs.objective()),
+                        RequestValues.condition(body.textOrNull("where")),
+                        candidates(body.idsOrNull("ids")),
+                        window.end(),
+                        body.flag("return_fields", false));
+        Hits hits =
+                ResponseLimit.check(
+                        () -> backend.search().score(name, request, memory, reading, deadline));
+        return Envelope.of(name)
+                .with(
+                        "items",
+                        SearchJson.items(
+                                window.apply(hits, memory),
+                                window,
+                                request.withFields(),
+                                "SCORER"));
+    }
+
+    private @Nullable Candidates candidates(@Nullable Ids ids) {
+        if (ids == null) return null;
+        context.limits().batch("ids", ids.size());
+        return Candidates.of(Ids.of(ids.toList().stream().distinct().toList()));
+    }
+
+    private Metric metric(CollectionName name, @Nullable String field) {
+        if (field == null) return backend.catalog().describeCollection(name).metric();
+        VectorField found = find(name, field);
+        if (found == null) {
+            // Another coordinator may just have created the field.
+            backend.catalog().refresh();
+            found = find(name, field);
+        }
+        if (found != null) return found.metric();
+        throw RouteContext.invalid(
+                "vector_field", "Invalid argument: vector field '" + field + "' does not exist");
+    }
+
+    private @Nullable VectorField find(CollectionName name, String field) {
+        return backend.vectorFields().listVectorFields(name).stream()
+                .filter(definition -> definition.name().equals(field))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<QueryVector> weigh(
+            CollectionName name,
+            @Nullable String field,
+            List<QueryVector> vectors,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        var weighted = new ArrayList<QueryVector>(vectors.size());
+        for (QueryVector vector : vectors) {
+            if (!(vector instanceof QueryVector.Sparse(SparseVector values)))
+                throw RouteContext.invalid("idf", "Invalid argument: idf requires sparse vectors");
+            weighted.add(
+                    new QueryVector.Sparse(
+                            backend.vectorFields()
+                                    .weighSparse(name, field, values, memory, reading, deadline)));
+        }
+        return weighted;
+    }
+}

@@ -1,0 +1,93 @@
+package io.lynse.qdrant.query;
+
+import io.lynse.model.WholeRow;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.index.Metric;
+import io.lynse.model.score.Objective;
+import io.lynse.model.score.QueryVector;
+import io.lynse.model.score.Similarity;
+import io.lynse.model.score.VectorScorer;
+import io.lynse.qdrant.model.VectorData;
+import io.lynse.qdrant.model.VectorSpace;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Translates between the vectors and scores of Qdrant and those of the engine's scorers. */
+final class Scorers {
+    private Scorers() {}
+
+    static VectorScorer of(VectorSpace space, List<VectorData> vectors, Objective objective) {
+        String field =
+                switch (space) {
+                    case VectorSpace.Dense dense -> dense.field();
+                    case VectorSpace.Sparse sparse -> sparse.name();
+                };
+        return new VectorScorer(
+                field, metric(space), vectors.stream().map(Scorers::toQuery).toList(), objective);
+    }
+
+    static QueryVector toQuery(VectorData vector) {
+        return switch (vector) {
+            case VectorData.Dense(float[] values) -> new QueryVector.Dense(values);
+            case VectorData.Sparse(SparseVector values) -> new QueryVector.Sparse(values);
+        };
+    }
+
+    static VectorData zero(VectorSpace space) {
+        return switch (space) {
+            case VectorSpace.Dense dense ->
+                    new VectorData.Dense(new float[Math.max(1, dense.size())]);
+            case VectorSpace.Sparse _ -> new VectorData.Sparse(SparseVector.EMPTY);
+        };
+    }
+
+    static Metric metric(VectorSpace space) {
+        return switch (space) {
+            case VectorSpace.Sparse _ -> Metric.IP;
+            case VectorSpace.Dense dense ->
+                    switch (dense.distance()) {
+                        case Cosine -> Metric.COSINE;
+                        case Euclid -> Metric.L2;
+                        case Manhattan -> Metric.L1;
+                        default -> Metric.IP;
+                    };
+        };
+    }
+
+    /** Converts a similarity to the score of a nearest query, which can be a distance. */
+    static float nearestScore(VectorSpace space, float similarity) {
+        return switch (metric(space)) {
+            case L2 -> (float) Math.sqrt(Math.abs(similarity));
+            case L1 -> Math.abs(similarity);
+            default -> similarity;
+        };
+    }
+
+    /** Compares two dense or two sparse vectors of a space. */
+    static float similarity(VectorSpace space, VectorData first, VectorData second) {
+        return first instanceof VectorData.Sparse(SparseVector values)
+                ? Similarity.between(values, ((VectorData.Sparse) second).values(), 0)
+                : Similarity.between(
+                        metric(space),
+                        ((VectorData.Dense) first).values(),
+                        ((VectorData.Dense) second).values());
+    }
+
+    /** Returns a row's vector in a space, or null if the row has none. */
+    static @Nullable VectorData vectorOf(WholeRow row, VectorSpace space) {
+        return switch (space) {
+            case VectorSpace.Dense dense -> {
+                String field = dense.field();
+                float[] values =
+                        field == null ? row.vector() : row.attachments().namedVectors().get(field);
+                yield values == null ? null : new VectorData.Dense(values);
+            }
+            case VectorSpace.Sparse sparse -> {
+                SparseVector values = row.attachments().namedSparse(sparse.name());
+                yield values == null ? null : new VectorData.Sparse(values);
+            }
+        };
+    }
+}
