@@ -9,6 +9,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.search.AttachmentSearchService;
 import io.lynse.coordinator.search.PageService;
 import io.lynse.coordinator.search.ReadService;
+import io.lynse.coordinator.search.ScoreService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.search.ValueService;
 import io.lynse.coordinator.write.AttachmentWriteService;
@@ -51,7 +52,8 @@ public final class ClusterBackend {
                 new ClusterCatalog(authority, catalog, collections, reads),
                 new ClusterWrites(
                         catalog, writes, new RowChangeService(writes, gate), reads, limit),
-                new ClusterSearch(catalog, new SearchService(groups)),
+                new ClusterSearch(
+                        catalog, new SearchService(groups), new ScoreService(groups, gate)),
                 new ClusterReads(catalog, reads),
                 new ClusterMaintenance(authority, catalog, collections, reads),
                 new ClusterVectorFields(

@@ -96,6 +96,12 @@ public final class FormatGate {
         if (uri.isPresent()) throw outdated(level, group, uri.get());
     }
 
+    /** Returns whether a member of the group is known to lack a level. Records nothing. */
+    public boolean hasOutdatedMember(int level, ShardGroupId group) {
+        return authority.image().group(group).members().stream()
+                .anyMatch(member -> health.formatLevel(member.uri()).orElse(level) < level);
+    }
+
     /**
      * Returns when the metadata commands of a level may be proposed, and its log entries may be
      * sent to the groups.

@@ -83,6 +83,7 @@ import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.ReadWholeRowsRequest;
 import io.lynse.wire.v1.RestoreMemberReply;
 import io.lynse.wire.v1.RestoreMemberRequest;
+import io.lynse.wire.v1.ScoreRowsRequest;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.SearchSparseRequest;
@@ -323,6 +324,11 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     @Override
     public StreamObserver<Chunk> readSparseStatistics(StreamObserver<Chunk> reply) {
         return reads.exchange(reply, SearchSparseRequest.parser(), searches::sparseStatistics);
+    }
+
+    @Override
+    public StreamObserver<Chunk> scoreRows(StreamObserver<Chunk> reply) {
+        return reads.exchange(reply, ScoreRowsRequest.parser(), searches::score);
     }
 
     @Override

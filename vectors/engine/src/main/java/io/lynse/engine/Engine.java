@@ -41,6 +41,7 @@ import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 import io.lynse.storage.LocalReplica;
@@ -461,6 +462,15 @@ public final class Engine implements AutoCloseable {
             RequestMemory memory,
             Deadline deadline) {
         return dataset().reads.sparseStatistics(id, field, query, memory, deadline);
+    }
+
+    /**
+     * Returns the live rows with the highest scores. Throws the same errors as {@link #search}.
+     * Blocks.
+     */
+    public Hits score(
+            CollectionId id, ScoreRequest request, RequestMemory memory, Deadline deadline) {
+        return dataset().scores.score(id, request, memory, deadline);
     }
 
     /**

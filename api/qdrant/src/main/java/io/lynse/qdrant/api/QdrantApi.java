@@ -43,6 +43,8 @@ import io.qdrant.client.grpc.Points.DeleteFieldIndexCollection;
 import io.qdrant.client.grpc.Points.DeletePayloadPoints;
 import io.qdrant.client.grpc.Points.DeletePointVectors;
 import io.qdrant.client.grpc.Points.DeletePoints;
+import io.qdrant.client.grpc.Points.DiscoverBatchPoints;
+import io.qdrant.client.grpc.Points.DiscoverPoints;
 import io.qdrant.client.grpc.Points.FacetCounts;
 import io.qdrant.client.grpc.Points.GetPoints;
 import io.qdrant.client.grpc.Points.QueryBatchPoints;
@@ -107,7 +109,6 @@ public final class QdrantApi {
         addQueries(new Queries(backend, context.limits(), schemas));
 
         refuse("removing a vector name from a collection", "Points/DeleteVectorName");
-        refuse("discover queries", "Points/Discover", "Points/DiscoverBatch");
         refuse("distance matrices", "Points/SearchMatrixPairs", "Points/SearchMatrixOffsets");
         refuse(
                 "shard keys",
@@ -313,6 +314,12 @@ public final class QdrantApi {
                 READ,
                 RecommendPointGroups.getDefaultInstance(),
                 queries::recommendGroups);
+        add("Points/Discover", READ, DiscoverPoints.getDefaultInstance(), queries::discover);
+        add(
+                "Points/DiscoverBatch",
+                READ,
+                DiscoverBatchPoints.getDefaultInstance(),
+                queries::discoverBatch);
     }
 
     @SuppressWarnings("unchecked") // the transports decode each request with the prototype

@@ -44,7 +44,7 @@ record JsonMapping(
                     PayloadExcludeSelector PayloadIncludeSelector PointsIdsList RepeatedIntegers
                     RepeatedStrings SparseIndices SparseVectorConfig StrictModeMultivectorConfig
                     StrictModeSparseConfig VectorOutput VectorParamsDiffMap VectorParamsMap
-                    VectorsConfig VectorsOutput VectorsSelector
+                    VectorsConfig VectorsOutput VectorsSelector TargetVector
                     """);
 
     /** The keys that differ from their field's name, which can be qualified with its message. */
@@ -57,6 +57,7 @@ record JsonMapping(
                     Map.entry("sparse_vectors_config", "sparse_vectors"),
                     Map.entry("search_points", "searches"),
                     Map.entry("recommend_points", "searches"),
+                    Map.entry("discover_points", "searches"),
                     Map.entry("query_points", "searches"),
                     Map.entry("turboquant", "turbo"),
                     Map.entry("delete_points", "delete"),
@@ -78,6 +79,8 @@ record JsonMapping(
                     "SearchPoints.limit",
                     "top",
                     "RecommendPoints.limit",
+                    "top",
+                    "DiscoverPoints.limit",
                     "top",
                     "full_scan_threshold",
                     "full_scan_threshold_kb",
@@ -115,6 +118,8 @@ record JsonMapping(
                     LookupLocation.collection_name FacetCounts.key OrderBy.key
                     SearchPoints.limit SearchPointGroups.limit SearchPointGroups.group_size
                     RecommendPoints.limit RecommendPointGroups.limit RecommendPointGroups.group_size
+                    discover_points DiscoverPoints.limit DiscoverInput.target ContextInputPair.positive
+                    ContextInputPair.negative ContextExamplePair.positive ContextExamplePair.negative
                     indices values model corpus example score feedback RelevanceFeedbackInput.target
                     RelevanceFeedbackInput.strategy a b c NearestInputWithMmr.nearest
                     FieldCondition.key IsEmptyCondition.key IsNullCondition.key NestedCondition.key

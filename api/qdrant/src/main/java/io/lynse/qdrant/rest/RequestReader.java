@@ -63,6 +63,8 @@ final class RequestReader {
             case Points.Vector.Builder vector -> vector.mergeFrom(VectorReader.vector(json));
             case Points.Vectors.Builder vectors -> VectorReader.read(vectors, json);
             case VectorInput.Builder input -> VectorReader.read(input, json);
+            case Points.VectorExample.Builder example ->
+                    set(example, json.isArray() || json.isObject() ? "vector" : "id", json);
             case Points.Query.Builder query -> query(query, json);
             case Filter.Builder filter -> FilterReader.read(filter, json);
             case Common.Condition.Builder condition -> FilterReader.read(condition, json);

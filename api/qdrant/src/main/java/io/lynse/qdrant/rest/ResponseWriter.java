@@ -18,6 +18,9 @@ import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points.BatchResult;
 import io.qdrant.client.grpc.Points.DenseVector;
+import io.qdrant.client.grpc.Points.DiscoverBatchPoints;
+import io.qdrant.client.grpc.Points.DiscoverBatchResponse;
+import io.qdrant.client.grpc.Points.DiscoverResponse;
 import io.qdrant.client.grpc.Points.GetResponse;
 import io.qdrant.client.grpc.Points.GroupsResult;
 import io.qdrant.client.grpc.Points.OrderValue;
@@ -87,6 +90,11 @@ final class ResponseWriter {
                     batch(
                             batch.getResultList(),
                             ((RecommendBatchPoints) request).getRecommendPointsList());
+            case DiscoverResponse discover -> hits(discover.getResultList(), Parts.of(request));
+            case DiscoverBatchResponse batch ->
+                    batch(
+                            batch.getResultList(),
+                            ((DiscoverBatchPoints) request).getDiscoverPointsList());
             case QueryGroupsResponse groups -> groups(groups.getResult(), request);
             case SearchGroupsResponse groups -> groups(groups.getResult(), request);
             case RecommendGroupsResponse groups -> groups(groups.getResult(), request);

@@ -20,6 +20,8 @@ import io.qdrant.client.grpc.Points.DeletePayloadPoints;
 import io.qdrant.client.grpc.Points.DeletePointVectors;
 import io.qdrant.client.grpc.Points.DeletePoints;
 import io.qdrant.client.grpc.Points.DeleteVectorNameRequest;
+import io.qdrant.client.grpc.Points.DiscoverBatchPoints;
+import io.qdrant.client.grpc.Points.DiscoverPoints;
 import io.qdrant.client.grpc.Points.FacetCounts;
 import io.qdrant.client.grpc.Points.GetPoints;
 import io.qdrant.client.grpc.Points.QueryBatchPoints;
@@ -220,15 +222,21 @@ public final class RestRoutes {
                         "POST",
                         POINTS + "/recommend/groups",
                         "Points/RecommendGroups",
-                        RecommendPointGroups.getDefaultInstance()));
+                        RecommendPointGroups.getDefaultInstance()),
+                route(
+                        "POST",
+                        POINTS + "/discover",
+                        "Points/Discover",
+                        DiscoverPoints.getDefaultInstance()),
+                route(
+                        "POST",
+                        POINTS + "/discover/batch",
+                        "Points/DiscoverBatch",
+                        DiscoverBatchPoints.getDefaultInstance()));
     }
 
     private static Stream<RestRoute> refused() {
         return Stream.of(
-                        refuse(
-                                "discovery search",
-                                "POST ~/points/discover",
-                                "POST ~/points/discover/batch"),
                         refuse(
                                 "distance matrices",
                                 "POST ~/points/search/matrix/pairs",
