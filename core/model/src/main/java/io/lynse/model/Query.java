@@ -66,10 +66,12 @@ public record Query(float[] vector, Options options) {
 
         /**
          * Returns whether an approximate index may be used. A threshold search can have many hits,
-         * so it is always exact.
+         * so it is always exact. So is the search of a tenant.
          */
         public boolean allowsApproximation() {
-            return !exact && threshold.isEmpty();
+            return !exact
+                    && threshold.isEmpty()
+                    && (where == null || !where.calls(TypedOperator.TENANT_IN));
         }
 
         public Options withK(int other) {

@@ -2,9 +2,7 @@ package io.lynse.model;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -31,6 +29,12 @@ public enum TypedOperator {
     HAS_ID,
     HAS_VECTOR,
     HAS_SPARSE,
+    ANY_UUID_IN(FormatLevel.SCORERS),
+    ANY_UUID_NOT_IN(FormatLevel.SCORERS),
+    ANY_GEO_POLYGON(FormatLevel.SCORERS),
+    TENANT_IN(FormatLevel.SCORERS),
+    IN_SLICE(FormatLevel.SCORERS),
+    HAS_DIGEST(FormatLevel.SCORERS),
     AT_LEAST;
 
     private static final Map<String, TypedOperator> BY_NAME =
@@ -56,40 +60,19 @@ public enum TypedOperator {
         return BY_NAME.get(name.toUpperCase(Locale.ROOT));
     }
 
-    /**
-     * Returns the operator of each call in a filter. The result is exact for a valid filter:
-     * strings, quoted names and fields with the name of an operator do not count.
-     */
-    static List<TypedOperator> callsIn(String filter) {
-        var calls = new ArrayList<TypedOperator>();
-        int at = 0;
-        while (at < filter.length()) {
-            int first = filter.codePointAt(at);
-            if (first == '\'' || first == '"') {
-                // A doubled quote ends one quoted run and starts the next.
-                int end = filter.indexOf(first, at + 1);
-                if (end < 0) break;
-                at = end + 1;
-            } else if (isNamePart(first)) {
-                int start = at;
-                while (at < filter.length() && isNamePart(filter.codePointAt(at))) {
-                    at = filter.offsetByCodePoints(at, 1);
-                }
-                int end = at;
-                while (at < filter.length() && filter.charAt(at) <= ' ') at++;
-                if (filter.startsWith("(", at)
-                        && named(filter.substring(start, end)) instanceof TypedOperator called) {
-                    calls.add(called);
-                }
-            } else {
-                at++;
-            }
-        }
-        return calls;
-    }
-
-    /** Outside quotes, a valid filter has non-ASCII characters only in names. */
-    private static boolean isNamePart(int character) {
-        return character > 0x7f || character == '_' || Character.isLetterOrDigit(character);
+    /** Returns whether the arguments can be a long {@linkplain FilterOutline.ValueList list}. */
+    boolean takesList() {
+        return switch (this) {
+            case ANY_IN,
+                    ANY_NOT_IN,
+                    TENANT_IN,
+                    ANY_UUID_IN,
+                    ANY_UUID_NOT_IN,
+                    ANY_GEO_POLYGON,
+                    HAS_ID,
+                    HAS_DIGEST ->
+                    true;
+            default -> false;
+        };
     }
 }

@@ -150,7 +150,7 @@ public final class GrpcServer {
                 .intercept(MisdirectedCalls.rejectedBy(credentials.hostName()))
                 .executor(calls)
                 .callExecutor(new ControlExecutorSupplier(control))
-                .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
+                .maxInboundMessageSize(GrpcWeb.REQUEST_BYTES_MAX)
                 // Coordinators and other nodes send keepalive pings on idle connections.
                 .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);

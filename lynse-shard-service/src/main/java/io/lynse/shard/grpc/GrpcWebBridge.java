@@ -162,7 +162,7 @@ public final class GrpcWebBridge extends HttpServlet {
 
     private static @Nullable Frame next(InputStream in) {
         try {
-            return Frame.read(in, GrpcWeb.MESSAGE_BYTES_MAX);
+            return Frame.read(in, GrpcWeb.REQUEST_BYTES_MAX);
         } catch (IOException malformed) {
             throw invalid("body", String.valueOf(malformed.getMessage()));
         }

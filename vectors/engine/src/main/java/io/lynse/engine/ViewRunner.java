@@ -30,12 +30,6 @@ import java.util.function.Supplier;
 /** Runs reads on one retained view of a collection, and evaluates their filters. Thread-safe. */
 final class ViewRunner {
 
-    /**
-     * Estimated heap bytes per character of a filter while it is parsed: the tokens and the syntax
-     * tree.
-     */
-    private static final long CONDITION_BYTES_PER_CHAR = 256;
-
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     private final Supplier<CatalogImage> catalog;
@@ -56,7 +50,7 @@ final class ViewRunner {
     FilteredRows scope(
             ReadView view, @Nullable Condition where, RequestMemory memory, Deadline deadline) {
         if (where == null) return FilteredRows.all(view);
-        long parseBytes = CONDITION_BYTES_PER_CHAR * where.text().length();
+        long parseBytes = Filter.parseBytes(where);
         // One bit per row, held until the request ends.
         long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE;
         memory.countHeap(parseBytes + bitsetBytes);
@@ -69,7 +63,7 @@ final class ViewRunner {
 
     /** Parses a filter on the pool. */
     Filter parse(Condition where, RequestMemory memory, Deadline deadline) {
-        long parseBytes = CONDITION_BYTES_PER_CHAR * where.text().length();
+        long parseBytes = Filter.parseBytes(where);
         memory.countHeap(parseBytes);
         try {
             return pool.invoke(memory, deadline, () -> Filter.of(where));

@@ -1,6 +1,7 @@
 package io.lynse.http.row;
 
 import io.lynse.backend.FilterOperations;
+import io.lynse.backend.LongFilterWrite;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -13,6 +14,8 @@ import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Deletes the rows that match a filter, one page of ids per write. Each write checks the filter
@@ -39,28 +42,23 @@ final class FilteredDelete {
      * @throws LynseException OutcomeUnknown if a step fails after rows were deleted
      */
     long all(CollectionName name, Condition where, RequestMemory memory, Deadline deadline) {
-        var scope = new RowScope(where, RowScope.Tombstones.EXCLUDE);
-        long deleted = 0;
-        RowCursor after = null;
+        var deleted = new AtomicLong();
+        LongFilterWrite.PageWrite delete =
+                (ids, condition, _) -> {
+                    long rows = among(name, ids, condition, deadline);
+                    deleted.addAndGet(rows);
+                    return rows;
+                };
         try {
-            do {
-                try (RequestMemory pageMemory = memory.sibling()) {
-                    RowPage page =
-                            filters.readPage(
-                                    name,
-                                    new PageRequest(scope, after, PAGE_ROWS, false, false, false),
-                                    pageMemory,
-                                    ReadContext.defaults(),
-                                    deadline);
-                    if (page.rows().size() > 0)
-                        deleted += among(name, page.rows().ids(), where, deadline);
-                    after = page.next();
-                }
-            } while (after != null);
-            return deleted;
+            if (LongFilterWrite.accepts(where)) {
+                new LongFilterWrite(filters, name, where, deadline).run(PAGE_ROWS, memory, delete);
+            } else {
+                forEachPage(name, where, memory, deadline, delete);
+            }
+            return deleted.get();
         } catch (LynseException failed) {
             // Most errors promise that nothing was written.
-            if (deleted == 0) throw failed;
+            if (deleted.get() == 0) throw failed;
             throw new LynseException(
                     new LynseError.OutcomeUnknown(
                             "The delete stopped after at least "
@@ -68,5 +66,30 @@ final class FilteredDelete {
                                     + " rows. Send the request again to delete the rest. Cause: "
                                     + failed.error().message()));
         }
+    }
+
+    private void forEachPage(
+            CollectionName name,
+            Condition where,
+            RequestMemory memory,
+            Deadline deadline,
+            LongFilterWrite.PageWrite delete) {
+        var scope = new RowScope(where, RowScope.Tombstones.EXCLUDE);
+        RowCursor after = null;
+        do {
+            try (RequestMemory pageMemory = memory.sibling()) {
+                RowPage page =
+                        filters.readPage(
+                                name,
+                                new PageRequest(scope, after, PAGE_ROWS, false, false, false),
+                                pageMemory,
+                                ReadContext.defaults(),
+                                deadline);
+                if (page.rows().size() > 0) {
+                    long _ = delete.write(page.rows().ids(), where, pageMemory);
+                }
+                after = page.next();
+            }
+        } while (after != null);
     }
 }

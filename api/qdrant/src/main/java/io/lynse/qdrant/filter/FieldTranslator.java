@@ -5,12 +5,15 @@ import com.google.protobuf.Timestamp;
 import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.UuidSpellings;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common.DatetimeRange;
 import io.qdrant.client.grpc.Common.FieldCondition;
 import io.qdrant.client.grpc.Common.GeoBoundingBox;
+import io.qdrant.client.grpc.Common.GeoLineString;
 import io.qdrant.client.grpc.Common.GeoPoint;
+import io.qdrant.client.grpc.Common.GeoPolygon;
 import io.qdrant.client.grpc.Common.GeoRadius;
 import io.qdrant.client.grpc.Common.Match;
 import io.qdrant.client.grpc.Common.Range;
@@ -19,7 +22,7 @@ import io.qdrant.client.grpc.Common.ValuesCount;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Translates a condition on the values at one path. */
@@ -29,20 +32,32 @@ final class FieldTranslator {
     private static final int NANOS_MAX = 999_999_999;
     private static final int LATITUDE_MAX = 90;
     private static final int LONGITUDE_MAX = 180;
+    private static final int RING_POINTS_MIN = 4;
+    private static final int RING_POINTS_MAX = 100_000;
 
     private final String key;
     private final Operand path;
     private final TextMatch text;
-    private final boolean hasUuidIndex;
+    private final UuidMatch uuids;
+
+    /** How a list compares UUIDs. On a uuid index, the case and the hyphens do not matter. */
+    enum UuidMatch {
+        /** The field has no uuid index. */
+        EXACT,
+        /** The list has every spelling of each value. Members of every version accept this. */
+        LISTED_SPELLINGS,
+        /** The list has each value once, and its operator knows the spellings. */
+        OPERATOR
+    }
 
     /**
      * @param key the normalized path
      */
-    FieldTranslator(String key, TextMatch text, boolean hasUuidIndex) {
+    FieldTranslator(String key, TextMatch text, UuidMatch uuids) {
         this.key = key;
         this.path = Operand.of(key);
         this.text = text;
-        this.hasUuidIndex = hasUuidIndex;
+        this.uuids = uuids;
     }
 
     /**
@@ -63,7 +78,7 @@ final class FieldTranslator {
         }
         if (field.hasGeoRadius()) tests.add(radius(field.getGeoRadius()));
         if (field.hasGeoBoundingBox()) tests.add(box(field.getGeoBoundingBox()));
-        if (field.hasGeoPolygon()) throw QdrantErrors.unsupported("the condition geo_polygon");
+        if (field.hasGeoPolygon()) tests.add(polygon(field.getGeoPolygon()));
         if (tests.isEmpty())
             throw QdrantErrors.validation(
                     "filter", "At least one field condition must be specified");
@@ -103,12 +118,17 @@ final class FieldTranslator {
     }
 
     FilterTerm anyIn(Stream<?> values) {
-        return FilterTerm.anyIn(path, literals(values).toList());
+        List<Operand> options = literals(values).toList();
+        return uuids == UuidMatch.OPERATOR
+                ? FilterTerm.anyUuidIn(path, options)
+                : FilterTerm.anyIn(path, options);
     }
 
     FilterTerm anyNotIn(Stream<?> values) {
         return FilterTerm.call(
-                TypedOperator.ANY_NOT_IN,
+                uuids == UuidMatch.OPERATOR
+                        ? TypedOperator.ANY_UUID_NOT_IN
+                        : TypedOperator.ANY_NOT_IN,
                 Stream.concat(Stream.of(path), literals(values)).toList());
     }
 
@@ -116,14 +136,14 @@ final class FieldTranslator {
         return values.flatMap(this::spellings).map(FieldTranslator::literal);
     }
 
-    /** Qdrant's uuid index compares parsed values, so the case and the hyphens do not matter. */
     private Stream<?> spellings(Object value) {
-        String uuid =
-                hasUuidIndex && value instanceof String string ? PointIds.uuidOrNull(string) : null;
+        if (uuids == UuidMatch.EXACT || !(value instanceof String given)) return Stream.of(value);
+        if (uuids == UuidMatch.OPERATOR && UuidSpellings.canonical(given) != null)
+            return Stream.of(value);
+        String uuid = PointIds.uuidOrNull(given);
         if (uuid == null) return Stream.of(value);
-        String upper = uuid.toUpperCase(Locale.ROOT);
-        return Stream.of(value, uuid, upper, uuid.replace("-", ""), upper.replace("-", ""))
-                .distinct();
+        if (uuids == UuidMatch.OPERATOR) return Stream.of(value, uuid);
+        return Stream.concat(Stream.of(value), UuidSpellings.of(uuid).stream()).distinct();
     }
 
     private static Operand literal(Object value) {
@@ -208,6 +228,34 @@ final class FieldTranslator {
         arguments.addAll(point(box.getTopLeft()));
         arguments.addAll(point(box.getBottomRight()));
         return FilterTerm.call(TypedOperator.ANY_GEO_BOX, arguments);
+    }
+
+    private FilterTerm polygon(GeoPolygon polygon) {
+        var arguments = new ArrayList<>(List.of(path, ring("exterior", polygon.getExterior())));
+        for (GeoLineString hole : polygon.getInteriorsList())
+            arguments.add(ring("interiors", hole));
+        return FilterTerm.call(TypedOperator.ANY_GEO_POLYGON, arguments);
+    }
+
+    private static Operand ring(String name, GeoLineString line) {
+        List<GeoPoint> points = line.getPointsList();
+        String invalid = "filter: geo_polygon." + name + ": polygon invalid, ";
+        if (points.size() < RING_POINTS_MIN || points.size() > RING_POINTS_MAX) {
+            throw QdrantErrors.wrongInput(
+                    invalid
+                            + "the size must be at least %d and at most %d, got %d"
+                                    .formatted(RING_POINTS_MIN, RING_POINTS_MAX, points.size()));
+        }
+        if (Math.abs(points.getFirst().getLat() - points.getLast().getLat()) > Math.ulp(1.0)
+                || Math.abs(points.getFirst().getLon() - points.getLast().getLon())
+                        > Math.ulp(1.0)) {
+            throw QdrantErrors.wrongInput(invalid + "the first and the last point must be equal");
+        }
+        return Operand.of(
+                points.stream()
+                        .map(FieldTranslator::point)
+                        .map(degrees -> degrees.getFirst() + " " + degrees.getLast())
+                        .collect(Collectors.joining(",")));
     }
 
     /** Returns two arguments: the latitude and the longitude. */

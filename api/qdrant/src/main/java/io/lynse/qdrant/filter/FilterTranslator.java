@@ -1,11 +1,13 @@
 package io.lynse.qdrant.filter;
 
+import io.lynse.error.LynseException;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.Condition;
 import io.lynse.model.RowId;
 import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.qdrant.filter.FieldTranslator.UuidMatch;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
@@ -31,7 +33,7 @@ public final class FilterTranslator {
     public static final int DEPTH_MAX = 16;
 
     /** The maximum number of conditions. Alternative values of one key, or ids, count as one. */
-    public static final int CONDITIONS_MAX = 2_000;
+    public static final int CONDITIONS_MAX = Condition.OPERANDS_MAX;
 
     private static final String KEY_FIELD = "filter.key";
 
@@ -40,7 +42,11 @@ public final class FilterTranslator {
     /** The path of the enclosing nested conditions with a final dot, or empty outside of them. */
     private final String prefix;
 
-    private FilterTranslator(Schema schema, String prefix) {
+    /** How the fields with a uuid index are matched. */
+    private final UuidMatch uuids;
+
+    private FilterTranslator(Schema schema, String prefix, UuidMatch uuids) {
+        this.uuids = uuids;
         this.schema = schema;
         this.prefix = prefix;
     }
@@ -51,8 +57,18 @@ public final class FilterTranslator {
      * @throws HttpRejection if the filter is invalid, unsupported or too large
      */
     public static @Nullable Condition translate(Filter filter, Schema schema) {
-        FilterTerm term = new FilterTranslator(schema, "").filter(filter, 1);
-        return term.equals(FilterTerm.TRUE) ? null : toCondition(term);
+        FilterTerm term = new FilterTranslator(schema, "", UuidMatch.OPERATOR).filter(filter, 1);
+        if (term.equals(FilterTerm.TRUE)) return null;
+        Condition condition = toCondition(term);
+        if (condition.isLong()
+                || !condition.calls(TypedOperator.ANY_UUID_IN, TypedOperator.ANY_UUID_NOT_IN))
+            return condition;
+        // A filter that is short enough for an older member must also work during an upgrade.
+        String spelled =
+                new FilterTranslator(schema, "", UuidMatch.LISTED_SPELLINGS)
+                        .filter(filter, 1)
+                        .text();
+        return spelled.length() <= Condition.CHARS_MAX ? new Condition(spelled) : condition;
     }
 
     /**
@@ -72,14 +88,17 @@ public final class FilterTranslator {
         return new FieldTranslator(
                 PayloadPath.normalize(KEY_FIELD, key),
                 new TextMatch(path(key), null, false),
-                false);
+                UuidMatch.EXACT);
     }
 
     private static Condition toCondition(FilterTerm term) {
         if (TermCounts.operands(term) > CONDITIONS_MAX) throw tooManyConditions();
         String text = term.text();
-        if (text.length() > Condition.CHARS_MAX) throw tooLong();
-        return new Condition(text);
+        try {
+            return new Condition(text);
+        } catch (LynseException refused) {
+            throw RowId.isUnicode(text) ? tooLong() : refused;
+        }
     }
 
     /** Returns the condition for the rows with these ids. */
@@ -99,9 +118,11 @@ public final class FilterTranslator {
 
     static HttpRejection tooLong() {
         return QdrantErrors.badRequest(
-                "filter: the keys, values and ids of a filter can have about "
-                        + Condition.CHARS_MAX
-                        + " characters in total; split the request");
+                "filter: a filter can have %d ids and listed values with %d MiB in total, and about %d characters in its other conditions; split the request"
+                        .formatted(
+                                Condition.LIST_VALUES_MAX,
+                                Condition.UTF8_BYTES_MAX >> 20,
+                                Condition.CHARS_MAX));
     }
 
     private FilterTerm filter(Filter filter, int depth) {
@@ -141,7 +162,7 @@ public final class FilterTranslator {
                         case HAS_VECTOR -> hasVector(condition.getHasVector().getHasVector());
                         case FILTER -> filter(condition.getFilter(), depth + 1);
                         case NESTED -> nested(condition.getNested(), depth + 1);
-                        case SLICE -> throw QdrantErrors.unsupported("the condition slice");
+                        case SLICE -> slice(condition.getSlice());
                         // Qdrant ignores an empty condition.
                         case CONDITIONONEOF_NOT_SET -> null;
                     };
@@ -164,7 +185,9 @@ public final class FilterTranslator {
         boolean hasUuidIndex =
                 PayloadPath.index(schema, prefix + key, PayloadSchemaType.Uuid) != null;
         return new FieldTranslator(
-                        key, new TextMatch(Operand.of(key), index, isNested()), hasUuidIndex)
+                        key,
+                        new TextMatch(Operand.of(key), index, isNested()),
+                        hasUuidIndex ? uuids : UuidMatch.EXACT)
                 .translate(field);
     }
 
@@ -177,7 +200,9 @@ public final class FilterTranslator {
         if (!nested.hasFilter())
             throw QdrantErrors.wrongInput("filter: a nested condition must have a filter");
         String key = PayloadPath.normalize(KEY_FIELD, nested.getKey());
-        var inner = new FilterTranslator(schema, prefix + key + (key.endsWith("[]") ? "." : "[]."));
+        var inner =
+                new FilterTranslator(
+                        schema, prefix + key + (key.endsWith("[]") ? "." : "[]."), uuids);
         return new FilterTerm.Call(
                 TypedOperator.ANY_OBJECT,
                 List.of(Operand.of(key)),
@@ -192,6 +217,17 @@ public final class FilterTranslator {
     private FilterTerm hasPointId(List<PointId> points) {
         List<RowId> ids = PointIds.toRowIds(points, schema);
         return isNested() ? FilterTerm.FALSE : FilterTerm.hasId(ids);
+    }
+
+    private FilterTerm slice(Common.SliceCondition slice) {
+        long index = Integer.toUnsignedLong(slice.getIndex());
+        long total = Integer.toUnsignedLong(slice.getTotal());
+        if (total == 0) throw QdrantErrors.wrongInput("filter: slice.total must be at least 1");
+        if (index >= total)
+            throw QdrantErrors.validation("filter.slice.index", "must be less than total");
+        return isNested()
+                ? FilterTerm.FALSE
+                : FilterTerm.call(TypedOperator.IN_SLICE, Operand.of(index), Operand.of(total));
     }
 
     private FilterTerm hasVector(String name) {

@@ -62,6 +62,8 @@ class FilterTranslatorTest {
                     must { field { key: "a" geo_radius { center { lat: 1 lon: -2 } radius: 0.5 } } } | any_geo_radius('a',1.0,-2.0,0.5)
                     must { field { key: "a" geo_bounding_box { top_left { lat: 1 lon: 2 } bottom_right { lat: -3 lon: 4 } } } } | any_geo_box('a',1.0,2.0,-3.0,4.0)
                     should { field { key: "a" match { boolean: true } } } should { field { key: "a" match { except_integers { integers: -1 } } } } | any_not_in('a',-1) OR any_in('a',true)
+                    must { slice { total: 4294967295 index: 1 } } | in_slice(1,4294967295)
+                    must { field { key: "a" geo_polygon { exterior { points {} points { lat: 1 } points { lon: -2 } points {} } } } } | any_geo_polygon('a','0.0 0.0,1.0 0.0,0.0 -2.0,0.0 0.0')
                     must { field { key: "a" match { text: "A b" } } } | any_text('a','all','A b')
                     must { field { key: "words" match { text: "a Red-fox" } } } | any_text('words','all','Red') AND any_text('words','all','fox')
                     must { nested { key: "n" filter { must { field { key: "t" match { phrase: "a-b c" } } } } } } | any_object('n',any_text('t','phrase','a-b c','whitespace','case_sensitive'))
@@ -82,7 +84,11 @@ class FilterTranslatorTest {
                 "must { field { key: 'a' geo_radius { center { lat: 91 } } } }",
                 "must { field { key: 'folded' match { text: 'a' } } }",
                 "must { field { key: 'words' match { phrase: 'a' } } }",
-                "must { slice { total: 2 } }"
+                "must { slice { total: 2 index: 2 } }",
+                "must { slice { total: 0 } }",
+                "must { field { key: 'a' geo_polygon {} } }",
+                "must { field { key: 'a' geo_polygon { exterior { points {} points { lat: 1 }"
+                        + " points { lon: 1 } points { lon: 2 } } } } }"
             })
     void rejectsInvalidAndUnsupportedFilters(String filter) {
         assertThatThrownBy(() -> translate(filter)).isInstanceOf(HttpRejection.class);

@@ -76,6 +76,11 @@ public sealed interface FilterTerm {
         return oneOf(TypedOperator.ANY_IN, List.of(path), values);
     }
 
+    /** Like {@link #anyIn}, but a UUID also matches its other {@link UuidSpellings}. */
+    static FilterTerm anyUuidIn(Operand path, List<Operand> values) {
+        return oneOf(TypedOperator.ANY_UUID_IN, List.of(path), values);
+    }
+
     static FilterTerm hasId(Collection<RowId> ids) {
         return oneOf(TypedOperator.HAS_ID, List.of(), ids.stream().map(Operand::of).toList());
     }

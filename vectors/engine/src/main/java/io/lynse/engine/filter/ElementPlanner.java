@@ -1,5 +1,6 @@
 package io.lynse.engine.filter;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.fieldindex.ElementIndexKey;
 import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.fieldindex.FieldIndex;
@@ -17,6 +18,7 @@ import io.lynse.engine.filter.IndexPlan.TermLookup;
 import io.lynse.model.field.Timestamp;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 
@@ -35,8 +37,11 @@ final class ElementPlanner {
         this.ofElements = ofElements;
     }
 
-    static IndexPlan plan(AnyElement any, boolean wanted, IndexPlanner.IndexSource indexes) {
+    static IndexPlan plan(
+            AnyElement any, boolean wanted, int rowCount, IndexPlanner.IndexSource indexes) {
         ElementTest test = any.test();
+        if (test instanceof OneOf list && IndexPlanner.isScanFaster(list.options(), rowCount))
+            return new IndexPlan.Unindexed();
         if (!(test instanceof OneOf || test instanceof NumberRange || test instanceof TimeRange)) {
             return new IndexPlan.Unindexed();
         }
@@ -72,13 +77,17 @@ final class ElementPlanner {
     private TermLookup oneOf(OneOf test) {
         var certainTerms = new ArrayList<TermRanges>();
         var ambiguousTerms = new ArrayList<TermRanges>();
-        for (Object option : test.options()) {
-            TermRanges term = index.equalTo(typeOf(option), option);
-            if (term.isEmpty()) continue;
-            boolean ambiguous =
-                    TermType.isAmbiguous(option)
-                            || (option instanceof Number && index.hasWholeDoubles());
-            (ambiguous ? ambiguousTerms : certainTerms).add(term);
+        if (!ofElements || !index.all(TermType.ARRAY).isEmpty()) {
+            for (Iterator<Object> options = test.storedForms().iterator(); options.hasNext(); ) {
+                Object option = options.next();
+                ComputePool.checkpoint();
+                TermRanges term = index.equalTo(typeOf(option), option);
+                if (term.isEmpty()) continue;
+                boolean ambiguous =
+                        TermType.isAmbiguous(option)
+                                || (option instanceof Number && index.hasWholeDoubles());
+                (ambiguous ? ambiguousTerms : certainTerms).add(term);
+            }
         }
         TermRanges certain = TermRanges.unionOf(certainTerms);
         TermRanges possible = certain.or(TermRanges.unionOf(ambiguousTerms));

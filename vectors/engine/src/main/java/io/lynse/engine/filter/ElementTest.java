@@ -1,7 +1,9 @@
 package io.lynse.engine.filter;
 
 import io.lynse.engine.filter.Expression.Comparison;
+import io.lynse.model.field.Haversine;
 import io.lynse.model.field.Timestamp;
+import io.lynse.model.filter.UuidSpellings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The test that a typed operator applies to one element. No test converts between types. Log
@@ -26,13 +29,34 @@ sealed interface ElementTest {
      * Tests whether the element is one of the options, or none of them.
      *
      * @param options strings, booleans and integers
+     * @param ofUuids whether all {@link UuidSpellings} equal a canonical UUID among the options
      */
-    record OneOf(Set<Object> options, boolean negated) implements ElementTest {
+    record OneOf(Set<Object> options, boolean negated, boolean ofUuids) implements ElementTest {
+        /** Returns a UUID in its canonical spelling, and any other value unchanged. */
+        static Object canonical(Object value) {
+            return value instanceof String text
+                            && UuidSpellings.canonical(text) instanceof String uuid
+                    ? uuid
+                    : value;
+        }
+
+        /** Returns the elements that equal an option. */
+        Stream<Object> storedForms() {
+            if (!ofUuids) return options.stream();
+            return options.stream()
+                    .flatMap(
+                            option ->
+                                    option instanceof String text
+                                                    && UuidSpellings.canonical(text) != null
+                                            ? UuidSpellings.of(text).stream()
+                                            : Stream.of(option));
+        }
+
         @Override
         public boolean matches(Object element, DeadlineChecker deadline) {
             if (element instanceof List || element instanceof Map) return negated;
             if (element instanceof String text) deadline.spend(text.length());
-            return options.contains(element) != negated;
+            return options.contains(ofUuids ? canonical(element) : element) != negated;
         }
     }
 
@@ -132,7 +156,7 @@ sealed interface ElementTest {
     sealed interface Region extends ElementTest {
         int POINT_STEPS = 64;
 
-        boolean contains(double latitude, double longitude);
+        boolean contains(double latitude, double longitude, DeadlineChecker deadline);
 
         @Override
         default boolean matches(Object element, DeadlineChecker deadline) {
@@ -140,39 +164,36 @@ sealed interface ElementTest {
             return element instanceof Map<?, ?> point
                     && point.get("lat") instanceof Number latitude
                     && point.get("lon") instanceof Number longitude
-                    && contains(latitude.doubleValue(), longitude.doubleValue());
+                    && contains(latitude.doubleValue(), longitude.doubleValue(), deadline);
         }
     }
 
     /** The points whose haversine distance from the center is less than the radius. */
     record Circle(double centerLatitude, double centerLongitude, double radiusMeters)
             implements Region {
-        /** The mean radius of the GRS 80 ellipsoid. */
-        private static final double EARTH_RADIUS_METERS = 6_371_008.8;
-
         @Override
-        public boolean contains(double latitude, double longitude) {
-            double northward = StrictMath.sin(StrictMath.toRadians(latitude - centerLatitude) / 2);
-            double eastward = StrictMath.sin(StrictMath.toRadians(longitude - centerLongitude) / 2);
-            double haversine =
-                    northward * northward
-                            + StrictMath.cos(StrictMath.toRadians(centerLatitude))
-                                    * StrictMath.cos(StrictMath.toRadians(latitude))
-                                    * (eastward * eastward);
-            double angle = 2 * StrictMath.asin(StrictMath.sqrt(Math.clamp(haversine, 0.0, 1.0)));
-            return EARTH_RADIUS_METERS * angle < radiusMeters;
+        public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
+            return Haversine.meters(centerLatitude, centerLongitude, latitude, longitude)
+                    < radiusMeters;
         }
     }
 
     /** A box without its edges. If west is greater than east, the box crosses the antimeridian. */
     record Box(double north, double west, double south, double east) implements Region {
         @Override
-        public boolean contains(double latitude, double longitude) {
+        public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
             return south < latitude
                     && latitude < north
                     && (west > east
                             ? west < longitude || longitude < east
                             : west < longitude && longitude < east);
+        }
+    }
+
+    record InPolygon(Polygon polygon) implements Region {
+        @Override
+        public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
+            return polygon.contains(latitude, longitude, deadline);
         }
     }
 

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Evaluates an expression for one row with SQL's three-valued logic. A missing field is null, an
@@ -50,6 +51,7 @@ import java.util.Set;
  * @param scope the object at which the paths of typed operators start
  * @param id the row's id, or null if the filter does not use it
  * @param attachments the row's attachments, which may be empty if the filter does not use them
+ * @param digest computes the row's {@link io.lynse.model.RowDigest}
  * @param deadlineChecker charged for all work that grows with the length of a string or array
  */
 record Evaluator(
@@ -57,6 +59,7 @@ record Evaluator(
         Scope scope,
         @Nullable RowId id,
         EncodedAttachments attachments,
+        LongSupplier digest,
         DeadlineChecker deadlineChecker) {
 
     /** A row, or an object in one of its arrays. */
@@ -148,7 +151,17 @@ record Evaluator(
             case AllEmpty(ElementPath path) ->
                     values(path).stream().allMatch(value -> size(value) == 0);
             case AnyNull(ElementPath path) -> values(path).contains(null);
-            case HasId(Set<RowId> ids) -> ids.contains(Objects.requireNonNull(id));
+            case HasId test -> test.contains(Objects.requireNonNull(id));
+            case Expression.InSlice(long index, long total) -> {
+                RowId hashed = Objects.requireNonNull(id);
+                deadlineChecker.spend(
+                        OBJECT_STEPS
+                                + (hashed instanceof RowId.TextId(String text)
+                                        ? text.length()
+                                        : 0));
+                yield Long.remainderUnsigned(SliceHash.of(hashed), total) == index;
+            }
+            case Expression.HasDigest(Set<Object> digests) -> digests.contains(digest.getAsLong());
             case Expression.HasVector(String field) ->
                     field == null ? !attachments.lacksMain() : attachments.named(field) != null;
             case Expression.HasSparse(String name) ->
@@ -186,8 +199,8 @@ record Evaluator(
             if (!(value instanceof Map<?, ?> object)) continue;
             deadlineChecker.spend(OBJECT_STEPS);
             Scope inner = key -> object.containsKey(key) ? object.get(key) : ElementPath.MISSING;
-            if (new Evaluator(fields, inner, id, attachments, deadlineChecker).isTrue(condition))
-                return true;
+            if (new Evaluator(fields, inner, id, attachments, digest, deadlineChecker)
+                    .isTrue(condition)) return true;
         }
         return false;
     }

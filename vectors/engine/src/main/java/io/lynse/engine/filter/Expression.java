@@ -83,7 +83,25 @@ sealed interface Expression {
     /** Tests whether a value at the path is present and null. */
     record AnyNull(ElementPath path) implements Expression {}
 
-    record HasId(Set<RowId> ids) implements Expression {}
+    /**
+     * @param ids the values of valid ids, as longs and strings
+     */
+    record HasId(Set<Object> ids) implements Expression {
+        boolean contains(RowId id) {
+            return switch (id) {
+                case RowId.IntId(long value) -> ids.contains(value);
+                case RowId.TextId(String value) -> ids.contains(value);
+            };
+        }
+    }
+
+    /** Tests the remainder of the id's {@link SliceHash}. */
+    record InSlice(long index, long total) implements Expression {}
+
+    /**
+     * @param digests values of {@link io.lynse.model.RowDigest}
+     */
+    record HasDigest(Set<Object> digests) implements Expression {}
 
     /**
      * @param field the named dense field, or null for the main vector

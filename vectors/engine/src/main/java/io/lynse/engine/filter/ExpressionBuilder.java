@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -49,12 +48,6 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     private static final int ARITHMETIC_MAX = 200;
 
     /**
-     * Limits the fields and constants that are evaluated for every row. An {@code IN} list counts
-     * as at most one.
-     */
-    private static final int VALUES_MAX = 2_000;
-
-    /**
      * Limits the total RE2/J program size of all regular expressions. Matching takes up to this
      * many steps per character.
      */
@@ -62,6 +55,8 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     private static final Constant NULL = new Constant(null);
 
+    private final ListSkippingLexer lexer;
+    private final int valuesMax;
     private final List<FieldPath> paths = new ArrayList<>();
     private final Set<String> roots = new LinkedHashSet<>();
     private boolean usesRowId;
@@ -70,6 +65,20 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     private int operations;
     private int patternSteps;
     private int values;
+
+    /**
+     * @param valuesMax limits the fields and constants that are evaluated for every row. A list
+     *     counts as at most one.
+     */
+    ExpressionBuilder(ListSkippingLexer lexer, int valuesMax) {
+        this.lexer = lexer;
+        this.valuesMax = valuesMax;
+    }
+
+    /** Returns the values at the end of a list or call that are not in the parse tree. */
+    ListReader skippedValues(ParserRuleContext list) {
+        return lexer.skippedBefore(list.getStop());
+    }
 
     /** Returns the referenced fields, in index order. */
     List<FieldPath> paths() {
@@ -104,8 +113,9 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         if (objectDepth == 0) roots.add(path.root());
     }
 
-    void useRowId(Token at) {
-        if (objectDepth > 0) throw invalidFilter(at, "HAS_ID is not allowed inside ANY_OBJECT");
+    void useRowId(TypedOperator operator, Token at) {
+        if (objectDepth > 0)
+            throw invalidFilter(at, operator + " is not allowed inside ANY_OBJECT");
         usesRowId = true;
     }
 
@@ -160,8 +170,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
                             value, comparison(test.getStart().getText()), visit(test.operand()));
             case WhereParser.AbsentContext test -> negateIf(test.NOT(), new IsNull(value));
             case WhereParser.HoldingContext test -> new Contains(value, visit(test.operand()));
-            case WhereParser.ListedContext test ->
-                    negateIf(test.NOT(), inList(value, test.option()));
+            case WhereParser.ListedContext test -> negateIf(test.NOT(), inList(value, test));
             case WhereParser.BetweenContext test ->
                     negateIf(
                             test.NOT(),
@@ -291,11 +300,11 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     }
 
     private void countValue(Token value) {
-        if (++values > VALUES_MAX) {
+        if (++values > valuesMax) {
             throw invalidFilter(
                     value,
                     "the filter has more than "
-                            + VALUES_MAX
+                            + valuesMax
                             + " fields and constants; use IN (...) for long lists");
         }
     }
@@ -345,10 +354,9 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
                 .orElseThrow();
     }
 
-    private static InList inList(Expression value, List<WhereParser.OptionContext> items) {
-        var options = new HashSet<Object>();
-        boolean containsNull = false;
-        for (WhereParser.OptionContext each : items) {
+    private InList inList(Expression value, WhereParser.ListedContext list) {
+        var literals = new ArrayList<@Nullable Object>();
+        for (WhereParser.OptionContext each : list.option()) {
             Object option = value(each.literal());
             if (each.literal().getStart() != each.getStart()) { // The literal has a minus sign.
                 if (!(option instanceof Number number)) {
@@ -357,6 +365,13 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
                 }
                 option = Numbers.minus(0L, number);
             }
+            literals.add(option);
+        }
+        for (ListReader rest = skippedValues(list); rest.remaining() > 0; )
+            literals.add(rest.next());
+        var options = new ValueSet();
+        boolean containsNull = false;
+        for (Object option : literals) {
             Number numeral = option instanceof String text ? Numbers.parse(text) : null;
             if (numeral != null) options.add(Numbers.key(numeral));
             if (option == null) {
@@ -365,7 +380,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
                 options.add(Numbers.key(option));
             }
         }
-        return new InList(value, Set.copyOf(options), containsNull);
+        return new InList(value, options, containsNull);
     }
 
     private static @Nullable Object value(WhereParser.LiteralContext literal) {

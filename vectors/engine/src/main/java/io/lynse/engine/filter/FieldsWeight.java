@@ -1,7 +1,5 @@
 package io.lynse.engine.filter;
 
-import io.lynse.model.Condition;
-
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.search.ConstantScoreScorerSupplier;
 import org.apache.lucene.search.ConstantScoreWeight;
@@ -25,7 +23,7 @@ final class FieldsWeight extends ConstantScoreWeight {
     private final SegmentFilter filter;
     private @Nullable FixedBitSet matches;
 
-    FieldsWeight(Condition text, SegmentFilter filter) {
+    FieldsWeight(String text, SegmentFilter filter) {
         super(new FieldsQuery(text), 1);
         this.filter = filter;
     }
@@ -50,25 +48,25 @@ final class FieldsWeight extends ConstantScoreWeight {
         return true;
     }
 
-    /** The cache key of a filter. Filters with the same text are equal. */
+    /** The cache key of a filter. See {@link Filter#cacheKey}. */
     private static final class FieldsQuery extends Query implements Accountable {
 
         private static final long BASE_BYTES = 64; // Overhead in addition to the text.
 
-        private final Condition text;
+        private final String text;
 
-        FieldsQuery(Condition text) {
+        FieldsQuery(String text) {
             this.text = text;
         }
 
         @Override
         public long ramBytesUsed() {
-            return BASE_BYTES + (long) Character.BYTES * text.text().length();
+            return BASE_BYTES + (long) Character.BYTES * text.length();
         }
 
         @Override
         public String toString(@Nullable String field) {
-            return text.text();
+            return text;
         }
 
         @Override

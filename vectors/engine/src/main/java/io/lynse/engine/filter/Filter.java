@@ -9,13 +9,15 @@ import io.lynse.engine.memtable.RowLocation;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.Checksums;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
+import io.lynse.model.FilterOutline;
+import io.lynse.model.RowDigest;
 import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.FieldPicker;
 
-import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.tree.ErrorNode;
@@ -24,12 +26,15 @@ import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** A parsed {@code where} condition that can be evaluated against rows. Immutable. */
@@ -41,12 +46,21 @@ public final class Filter {
      */
     private static final int DEPTH_MAX = 400;
 
+    /** The heap bytes per character while a filter is parsed: the tokens and the syntax tree. */
+    private static final long PARSED_CHAR_BYTES = 256;
+
+    /** A list has neither tokens nor a tree: only copies of its text, and a set of its values. */
+    private static final long LIST_CHAR_BYTES = 4;
+
+    private static final long LIST_VALUE_BYTES = 96;
+
     private static final int REASON_MAX = 200;
     private static final int OBJECT_BYTES = 40;
 
     /** The fixed cost of one row, excluding its strings and arrays. */
     private static final int ROW_STEPS = 64;
 
+    private static final int DIGEST_STEPS = 128;
     private static final int BYTES_PER_STEP = 4;
     private static final long UNKNOWN = -1;
     private static final int TOKENS_PER_CHECKPOINT = 64;
@@ -56,7 +70,7 @@ public final class Filter {
     private static final Deadline NO_DEADLINE =
             new Deadline(1, () -> 0); // The clock never advances.
 
-    private final Condition text;
+    private final String cacheKey;
     private final List<FieldPath> paths;
     private final List<String> roots;
     private final boolean usesRowId;
@@ -65,7 +79,7 @@ public final class Filter {
     private final Expression condition;
 
     private Filter(Condition text, ExpressionBuilder builder, Expression condition) {
-        this.text = text;
+        cacheKey = text.isLong() ? digestOf(text.text()) : text.text();
         paths = builder.paths();
         roots = builder.roots();
         usesRowId = builder.usesRowId();
@@ -81,16 +95,24 @@ public final class Filter {
      */
     public static Filter of(Condition condition) {
         var errors = new FilterSyntaxErrors();
-        var lexer = new WhereLexer(CharStreams.fromString(condition.text()));
+        var lexer = new ListSkippingLexer(condition);
         lexer.removeErrorListeners();
         lexer.addErrorListener(errors);
         var parser = new WhereParser(new PausingTokens(lexer));
         parser.removeErrorListeners();
         parser.addErrorListener(errors);
         parser.addParseListener(new DepthLimit());
-        var builder = new ExpressionBuilder();
+        var builder = new ExpressionBuilder(lexer, condition.operandsMax());
         Expression root = builder.visit(parser.filter());
         return new Filter(condition, builder, root);
+    }
+
+    /** Estimates the heap that parsing and evaluating a condition takes. */
+    public static long parseBytes(Condition condition) {
+        FilterOutline outline = condition.outline();
+        return PARSED_CHAR_BYTES * (condition.text().length() - outline.listChars())
+                + LIST_CHAR_BYTES * outline.listChars()
+                + LIST_VALUE_BYTES * outline.listValues();
     }
 
     /** A test of stored rows. Not thread-safe. */
@@ -122,10 +144,12 @@ public final class Filter {
     /**
      * Like {@link #rowTest}, for a caller that has no row ids.
      *
-     * @throws LynseException InvalidArgument if the filter uses {@code HAS_ID}
+     * @throws LynseException InvalidArgument if the filter uses the id
      */
     public Predicate<byte[]> rowPredicate() {
-        if (usesRowId) throw invalidFilter(0, "this operation does not support HAS_ID");
+        if (usesRowId)
+            throw invalidFilter(
+                    0, "this operation does not support HAS_ID, HAS_DIGEST or IN_SLICE");
         Matcher matcher = matcher(NO_DEADLINE);
         return fields -> matcher.matches(fields, 0);
     }
@@ -139,9 +163,15 @@ public final class Filter {
         return condition;
     }
 
-    /** Returns the condition as the client wrote it. */
-    Condition text() {
-        return text;
+    /** Returns the text, or a digest of a long text, which would displace other cached filters. */
+    String cacheKey() {
+        return cacheKey;
+    }
+
+    /** The result is not a valid filter, so it differs from every text that is used as a key. */
+    private static String digestOf(String text) {
+        byte[] digest = Checksums.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+        return "#" + HexFormat.of().formatHex(digest);
     }
 
     /**
@@ -209,7 +239,13 @@ public final class Filter {
                             : rootPicker.pick(fields, from, ElementPath.MISSING);
             Evaluator.Scope scope =
                     key -> rootValues[Objects.requireNonNull(rootPositions.get(key))];
-            return new Evaluator(values, scope, id, attachments, deadlineChecker).isTrue(condition);
+            LongSupplier digest =
+                    () -> {
+                        deadlineChecker.spend(DIGEST_STEPS + encodedBytes);
+                        return RowDigest.of(Objects.requireNonNull(id), fields, from);
+                    };
+            return new Evaluator(values, scope, id, attachments, digest, deadlineChecker)
+                    .isTrue(condition);
         }
 
         /** Returns the steps so far, except those for reading the rows. */

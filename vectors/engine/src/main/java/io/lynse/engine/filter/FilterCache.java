@@ -30,6 +30,7 @@ import org.apache.lucene.util.RoaringDocIdSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Finds the rows that match a filter, and caches the matches per segment unless the field indexes
@@ -82,12 +83,18 @@ public final class FilterCache {
 
     private final SegmentIndexCache indexes;
     private final MemoryAccount memory;
+    private final LongAdder evaluatedRows = new LongAdder();
 
     public FilterCache(SegmentIndexCache indexes) {
         this.indexes = indexes;
         memory =
                 MemoryPool.ofThisProcess()
                         .openEvictable(MemoryUse.FILTER_CACHE, BYTES_MAX, _ -> clear());
+    }
+
+    /** Returns the number of rows that no index or cached result has decided so far. */
+    public long evaluatedRows() {
+        return evaluatedRows.sum();
     }
 
     /** Lucene's cache cannot shrink to a given size. */
@@ -128,10 +135,17 @@ public final class FilterCache {
     private FixedBitSet selectInSegment(SegmentView segment, Filter filter, Deadline deadline)
             throws IOException {
         var planned = new SegmentFilter(filter, segment, indexes, deadline);
-        if (planned.isSelective()) return planned.matches();
+        FixedBitSet selected =
+                planned.isSelective() ? planned.matches() : selectCached(segment, filter, planned);
+        evaluatedRows.add(planned.evaluatedRows());
+        return selected;
+    }
+
+    private FixedBitSet selectCached(SegmentView segment, Filter filter, SegmentFilter planned)
+            throws IOException {
         LeafReader reader = segment.reader();
         var selected = new FixedBitSet(reader.maxDoc());
-        var fields = new FieldsWeight(filter.text(), planned);
+        var fields = new FieldsWeight(filter.cacheKey(), planned);
         Weight cached = cache.doCache(fields, ALWAYS);
         ScorerSupplier found = cached.scorerSupplier(reader.getContext());
         // Lucene bypasses the cache while another thread writes to it. A second attempt usually
@@ -141,13 +155,16 @@ public final class FilterCache {
         return selected;
     }
 
-    private static FixedBitSet selectInMemtable(
-            MemtableView memtable, Filter filter, Deadline deadline) throws IOException {
-        var selected = new FixedBitSet(Math.max(1, memtable.size()));
+    private FixedBitSet selectInMemtable(MemtableView memtable, Filter filter, Deadline deadline)
+            throws IOException {
+        FixedBitSet selected =
+                MemtableValueHashes.candidates(memtable, filter, new DeadlineChecker(deadline));
+        evaluatedRows.add(selected.cardinality());
         PartRows rows = memtable.rows();
         Filter.Matcher matcher = filter.matcher(deadline);
         for (int row = 0; row < memtable.size(); row++) {
-            if (memtable.isStored(row) && matcher.matches(rows, row)) selected.set(row);
+            if (selected.get(row) && !(memtable.isStored(row) && matcher.matches(rows, row)))
+                selected.clear(row);
         }
         return selected;
     }

@@ -12,7 +12,7 @@ import java.util.List;
  * Describes how field indexes narrow a condition to candidate rows in one segment. The evaluator
  * decides the candidates that are not certain.
  */
-sealed interface IndexPlan {
+interface IndexPlan {
 
     /** Evaluating one row takes as long as reading this many rows from an index. */
     int POSTINGS_PER_RECHECK = 100;

@@ -25,12 +25,14 @@ import io.lynse.engine.filter.IndexPlan.Intersection;
 import io.lynse.engine.filter.IndexPlan.TermLookup;
 import io.lynse.engine.filter.IndexPlan.Unindexed;
 import io.lynse.engine.filter.IndexPlan.Union;
+import io.lynse.engine.memtable.SegmentView;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -41,6 +43,8 @@ import java.util.function.Function;
  * wanted} result, and NOT only inverts that argument.
  */
 final class IndexPlanner {
+
+    private static final int SHORT_LIST_VALUES = 1_000;
 
     private static final IndexPlan UNINDEXED = new Unindexed();
     private static final List<TermType> SCALARS =
@@ -57,16 +61,23 @@ final class IndexPlanner {
     }
 
     private final List<FieldPath> paths;
+    private final SegmentView segment;
     private final IndexSource indexes;
 
-    private IndexPlanner(List<FieldPath> paths, IndexSource indexes) {
+    private IndexPlanner(List<FieldPath> paths, SegmentView segment, IndexSource indexes) {
+        this.segment = segment;
         this.paths = paths;
         this.indexes = indexes;
     }
 
     /** Plans a condition. Only fields whose index would be used are requested from the source. */
-    static IndexPlan plan(Filter filter, IndexSource indexes) {
-        return new IndexPlanner(filter.paths(), indexes).plan(filter.condition(), true);
+    static IndexPlan plan(Filter filter, SegmentView segment, IndexSource indexes) {
+        return new IndexPlanner(filter.paths(), segment, indexes).plan(filter.condition(), true);
+    }
+
+    /** Returns whether testing each row takes less time than looking up each value of a list. */
+    static boolean isScanFaster(Set<Object> values, int rowCount) {
+        return values.size() > Math.max(rowCount, SHORT_LIST_VALUES);
     }
 
     private IndexPlan plan(Expression expression, boolean wanted) {
@@ -87,7 +98,9 @@ final class IndexPlanner {
             case Compare(Expression other, Comparison operator, Field field)
                     when isLiteral(other) ->
                     withIndex(field, index -> compare(index, mirrored(operator), other, wanted));
-            case InList list when list.value() instanceof Field field ->
+            case InList list
+                    when list.value() instanceof Field field
+                            && !isScanFaster(list.options(), segment.size()) ->
                     withIndex(field, index -> inList(index, list, wanted));
             case Contains(Field field, Expression element) when isLiteral(element) ->
                     withIndex(field, index -> contains(index, valueOf(element), wanted));
@@ -101,7 +114,8 @@ final class IndexPlanner {
             case Field field ->
                     withIndex(
                             field, index -> exact(index, index.equalTo(TermType.BOOLEAN, wanted)));
-            case AnyElement any -> ElementPlanner.plan(any, wanted, indexes);
+            case AnyElement any -> ElementPlanner.plan(any, wanted, segment.size(), indexes);
+            case Expression.HasId test -> new IdPlan(segment, test, wanted);
             // A match satisfies at least one condition. The evaluator counts them.
             case AtLeast(long count, List<Expression> conditions)
                     when wanted && count > 0 && !conditions.isEmpty() ->

@@ -44,6 +44,7 @@ final class SegmentFilter {
     private final Map<SegmentIndexKey<FieldIndex>, FieldIndex> indexes = new HashMap<>();
     private final SequencedSet<SegmentIndexKey<FieldIndex>> missing = new LinkedHashSet<>();
     private IndexPlan plan;
+    private int evaluatedRows;
 
     /** Plans the filter with the indexes that are ready. */
     SegmentFilter(Filter filter, SegmentView segment, SegmentIndexCache cache, Deadline deadline) {
@@ -53,7 +54,7 @@ final class SegmentFilter {
         this.deadline = deadline;
         deadlineChecker = new DeadlineChecker(deadline);
         deadlineChecker.spend(1);
-        plan = IndexPlanner.plan(filter, this::readyIndex);
+        plan = IndexPlanner.plan(filter, segment, this::readyIndex);
     }
 
     /** Returns whether there are so few candidates that the result is not worth caching. */
@@ -68,7 +69,8 @@ final class SegmentFilter {
         FixedBitSet matches = bounds.certain();
         FixedBitSet undecided = bounds.possible();
         undecided.andNot(matches);
-        if (undecided.scanIsEmpty()) return matches;
+        evaluatedRows = undecided.cardinality();
+        if (evaluatedRows == 0) return matches;
 
         Filter.Matcher matcher = filter.matcher(deadline);
         PartRows rows = segment.rows();
@@ -81,13 +83,18 @@ final class SegmentFilter {
         return matches;
     }
 
+    /** Returns the number of rows whose fields {@link #matches} has read. */
+    int evaluatedRows() {
+        return evaluatedRows;
+    }
+
     private void buildMissingIndexes() {
         for (SegmentIndexKey<FieldIndex> key : missing.stream().limit(BUILDS_MAX).toList()) {
             if (plan.rowsMax() <= segment.size() / BUILD_DIVISOR) return;
             FieldIndex built = cache.getOrBuild(segment, key, deadline);
             if (built == null) continue;
             indexes.put(key, built);
-            plan = IndexPlanner.plan(filter, (wanted, _) -> indexes.get(wanted));
+            plan = IndexPlanner.plan(filter, segment, (wanted, _) -> indexes.get(wanted));
         }
     }
 

@@ -7,7 +7,6 @@ import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.engine.filter.Expression.Constant;
 import io.lynse.engine.filter.Expression.NumericString;
 import io.lynse.error.LynseException;
-import io.lynse.model.RowId;
 import io.lynse.model.TypedOperator;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.Timestamp;
@@ -15,7 +14,6 @@ import io.lynse.model.field.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -30,6 +28,7 @@ final class TypedCall {
     private final TypedOperator operator;
     private final WhereParser.CallContext call;
     private final List<WhereParser.OperandContext> arguments;
+    private final ListReader laterArguments;
     private final ExpressionBuilder builder;
     private int consumed;
 
@@ -38,14 +37,17 @@ final class TypedCall {
         this.call = call;
         this.builder = builder;
         arguments = call.operand();
+        laterArguments = builder.skippedValues(call);
     }
 
     Expression build() {
         Expression expression =
                 switch (operator) {
-                    case ANY_IN -> new AnyElement(path(), new ElementTest.OneOf(options(), false));
-                    case ANY_NOT_IN ->
-                            new AnyElement(path(), new ElementTest.OneOf(options(), true));
+                    case ANY_IN, TENANT_IN -> new AnyElement(path(), oneOf(false, false));
+                    case ANY_NOT_IN -> new AnyElement(path(), oneOf(true, false));
+                    case ANY_UUID_IN -> new AnyElement(path(), oneOf(false, true));
+                    case ANY_UUID_NOT_IN -> new AnyElement(path(), oneOf(true, true));
+                    case ANY_GEO_POLYGON -> new AnyElement(path(), polygon());
                     case ANY_RANGE -> new AnyElement(path(), numberRange());
                     case ANY_DATETIME ->
                             new AnyElement(
@@ -75,6 +77,8 @@ final class TypedCall {
                     case IS_EMPTY -> new Expression.AllEmpty(path());
                     case IS_NULL -> new Expression.AnyNull(path());
                     case HAS_ID -> new Expression.HasId(ids());
+                    case IN_SLICE -> slice();
+                    case HAS_DIGEST -> new Expression.HasDigest(digests());
                     case HAS_VECTOR -> {
                         String field = vectorName();
                         yield new Expression.HasVector(
@@ -99,39 +103,61 @@ final class TypedCall {
         return path;
     }
 
-    private Set<Object> options() {
+    private ElementTest oneOf(boolean negated, boolean ofUuids) {
         String expected = "a string, an integer or a boolean";
-        var options = new HashSet<Object>();
+        var options = new ValueSet();
         while (hasNext()) {
             Object option = constant(expected);
             if (option == null || option instanceof Double) throw invalid(expected);
-            options.add(option);
+            options.add(ofUuids ? ElementTest.OneOf.canonical(option) : option);
         }
-        return options;
+        return new ElementTest.OneOf(options, negated, ofUuids);
     }
 
-    private Set<RowId> ids() {
-        builder.useRowId(call.getStart());
+    private Set<Object> ids() {
+        builder.useRowId(operator, call.getStart());
         String expected = "a valid row id";
-        var ids = new HashSet<RowId>();
+        var ids = new ValueSet();
         while (hasNext()) {
-            Object id = constant(expected);
-            RowId parsed;
-            try {
-                parsed =
-                        switch (id) {
-                            case String text -> RowId.of(text);
-                            case Long number -> RowId.of(number);
-
-                            case null, default -> null;
-                        };
-            } catch (IllegalArgumentException notAnId) {
-                parsed = null;
+            switch (constant(expected)) {
+                case String text when !text.isEmpty() -> ids.add(text);
+                case Long number when number >= 0 -> ids.add(number);
+                case null, default -> throw invalid(expected);
             }
-            if (parsed == null) throw invalid(expected);
-            ids.add(parsed);
         }
         return ids;
+    }
+
+    private Set<Object> digests() {
+        builder.useRowId(operator, call.getStart());
+        var digests = new ValueSet();
+        while (hasNext()) {
+            if (!(constant("an integer") instanceof Long digest)) throw invalid("an integer");
+            digests.add(digest);
+        }
+        return digests;
+    }
+
+    private Expression slice() {
+        builder.useRowId(operator, call.getStart());
+        String notNegative = "an integer that is not negative";
+        if (!(constant(notNegative) instanceof Long index) || index < 0) throw invalid(notNegative);
+        String greater = "an integer that is greater than the first argument";
+        if (!(constant(greater) instanceof Long total) || total <= index) throw invalid(greater);
+        return new Expression.InSlice(index, total);
+    }
+
+    private ElementTest polygon() {
+        Polygon.Ring exterior = ring();
+        var holes = new ArrayList<Polygon.Ring>();
+        while (hasNext()) holes.add(ring());
+        return new ElementTest.InPolygon(new Polygon(exterior, List.copyOf(holes)));
+    }
+
+    private Polygon.Ring ring() {
+        if (constant(Polygon.Ring.SYNTAX) instanceof String text
+                && Polygon.Ring.parse(text) instanceof Polygon.Ring ring) return ring;
+        throw invalid(Polygon.Ring.SYNTAX);
     }
 
     /** Returns the optional name of a vector. */
@@ -226,6 +252,10 @@ final class TypedCall {
     }
 
     private @Nullable Object constant(String expected) {
+        if (consumed >= arguments.size() && hasNext()) {
+            consumed++;
+            return laterArguments.next();
+        }
         return switch (builder.visitUncounted(next(expected))) {
             case Constant(Object value) -> value;
             case NumericString(String text, _) -> text;
@@ -234,11 +264,11 @@ final class TypedCall {
     }
 
     private boolean hasNext() {
-        return consumed < arguments.size();
+        return consumed < arguments.size() || laterArguments.remaining() > 0;
     }
 
     private WhereParser.OperandContext next(String expected) {
-        if (hasNext()) return arguments.get(consumed++);
+        if (consumed < arguments.size()) return arguments.get(consumed++);
         throw Filter.invalidFilter(
                 call.getStop().getStartIndex(), operator + " needs another argument: " + expected);
     }
@@ -246,7 +276,9 @@ final class TypedCall {
     /** Returns the error for the argument that was read last. */
     private LynseException invalid(String expected) {
         return Filter.invalidFilter(
-                arguments.get(consumed - 1).getStart().getStartIndex(),
+                consumed > arguments.size()
+                        ? laterArguments.position()
+                        : arguments.get(consumed - 1).getStart().getStartIndex(),
                 "argument " + consumed + " of " + operator + " must be " + expected);
     }
 }

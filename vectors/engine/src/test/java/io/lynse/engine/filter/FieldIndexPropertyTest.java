@@ -182,7 +182,9 @@ class FieldIndexPropertyTest {
                     Filter filter = Filter.of(new Condition(where));
                     IndexPlan plan =
                             IndexPlanner.plan(
-                                    filter, (key, _) -> indexes.getOrBuild(segment, key, DEADLINE));
+                                    filter,
+                                    segment,
+                                    (key, _) -> indexes.getOrBuild(segment, key, DEADLINE));
                     assertThat(plan.rowsMax()).as(where).isEqualTo(2);
                     assertThat(new SegmentFilter(filter, segment, indexes, DEADLINE).isSelective())
                             .isTrue();

@@ -160,11 +160,14 @@ class TypedOperatorTest {
     void aListCountsAsOneOperand() {
         byte[] row = Fields.of(Map.of("a", 2L)).encoded();
         assertThat(matches("any_in('a'" + ", 1".repeat(2_500) + ", 2)", row)).isTrue();
+        assertThat(matches(String.join(" OR ", Collections.nCopies(2_001, "is_null('a')")), row))
+                .isFalse();
         assertThatThrownBy(
                         () ->
                                 matches(
                                         String.join(
-                                                " OR ", Collections.nCopies(2_001, "is_null('a')")),
+                                                " OR ",
+                                                Collections.nCopies(10_001, "is_null('a')")),
                                         row))
                 .isInstanceOf(LynseException.class);
     }

@@ -1,0 +1,80 @@
+package io.lynse.backend;
+
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.RowDigest;
+import io.lynse.model.RowId;
+import io.lynse.model.TypedOperator;
+import io.lynse.model.WholeRow;
+import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.Operand;
+
+import java.util.List;
+
+/**
+ * Writes the rows that match a {@linkplain Condition#isLong long} filter, one page at a time,
+ * without copying the filter into the log entry of each page.
+ *
+ * <p>A row that matched still matches if its id and fields are unchanged. The entry therefore
+ * carries the {@link RowDigest} of each row instead of the filter. If a concurrent write has
+ * changed a row, the page is written again with the filter itself.
+ */
+public record LongFilterWrite(
+        FilterOperations filters, CollectionName name, Condition where, Deadline deadline) {
+
+    private static final int FIRST_PAGE_ROWS = 500;
+    private static final long PAGE_BYTES = 8 << 20;
+
+    /** An idempotent write of those given rows that match a condition. */
+    public interface PageWrite {
+        /** Returns the number of rows that matched. */
+        long write(Ids ids, Condition condition, RequestMemory memory);
+    }
+
+    /** Returns whether a filter is long, and depends only on what a digest covers. */
+    public static boolean accepts(Condition where) {
+        return where.isLong() && !where.calls(TypedOperator.HAS_VECTOR, TypedOperator.HAS_SPARSE);
+    }
+
+    /** Pages in id order, because a write does not move a row in that order. */
+    public void run(int pageRowsMax, RequestMemory requestMemory, PageWrite write) {
+        int pageRows = Math.min(FIRST_PAGE_ROWS, pageRowsMax);
+        RowId from = null;
+        do {
+            try (RequestMemory memory = requestMemory.sibling()) {
+                List<WholeRow> rows =
+                        filters.scan(
+                                name,
+                                from,
+                                where,
+                                pageRows + 1,
+                                true,
+                                false,
+                                memory,
+                                ReadContext.defaults(),
+                                deadline);
+                if (rows.isEmpty()) return;
+                from = rows.size() > pageRows ? rows.getLast().id() : null;
+                List<WholeRow> page = rows.subList(0, Math.min(pageRows, rows.size()));
+                Ids ids = Ids.of(page.stream().map(WholeRow::id).toList());
+                if (write.write(ids, unchanged(page), memory) < ids.size()) {
+                    long _ = write.write(ids, where, memory);
+                }
+                long bytes = rows.stream().mapToLong(WholeRow::heapBytes).sum();
+                pageRows = Math.clamp(PAGE_BYTES * rows.size() / bytes, 1, pageRowsMax);
+            }
+        } while (from != null);
+    }
+
+    private static Condition unchanged(List<WholeRow> rows) {
+        List<Operand> digests =
+                rows.stream()
+                        .map(row -> Operand.of(RowDigest.of(row.id(), row.fields().encoded(), 0)))
+                        .toList();
+        return FilterTerm.call(TypedOperator.HAS_DIGEST, digests).toCondition();
+    }
+}
