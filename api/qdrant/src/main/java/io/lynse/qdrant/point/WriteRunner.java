@@ -1,6 +1,7 @@
 package io.lynse.qdrant.point;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.LongFilterWrite;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -161,42 +162,59 @@ final class WriteRunner {
             // A point that was deleted after the check is skipped, as if the delete had come later.
             case PointWrite.Update(RowChange.Patch patch) -> change(patch, call.memory());
             case PointWrite.Merged(RowChange.Sequence steps) -> change(steps, call.memory());
+            case PointWrite.UpdateMatching(Condition where, var fields, var vectors)
+                    when where != null && LongFilterWrite.accepts(where) ->
+                    new LongFilterWrite(backend.filters(), name, where, call.deadline())
+                            .run(
+                                    pageRows(fields),
+                                    call.memory(),
+                                    (ids, condition, memory) ->
+                                            updateInParts(
+                                                    new PointWrite.UpdateMatching(
+                                                            condition, fields, vectors),
+                                                    ids,
+                                                    memory));
             case PointWrite.UpdateMatching update ->
                     forEachPage(
                             update.where(),
                             pageRows(update.fields()),
                             (ids, memory) -> updateInParts(update, ids, memory));
             case PointWrite.Delete(Ids ids) -> delete(ids, null);
+            case PointWrite.DeleteMatching(Condition where)
+                    when where != null && LongFilterWrite.accepts(where) ->
+                    new LongFilterWrite(backend.filters(), name, where, call.deadline())
+                            .run(
+                                    PAGE_ROWS,
+                                    call.memory(),
+                                    (ids, condition, _) -> delete(ids, condition));
             case PointWrite.DeleteMatching matching ->
                     forEachPage(
                             matching.where(), PAGE_ROWS, (ids, _) -> delete(ids, matching.where()));
         }
     }
 
-    private void updateInParts(PointWrite.UpdateMatching update, Ids ids, RequestMemory memory) {
-        long _ =
-                CostlyFilter.writeInParts(
-                        ids,
-                        part -> {
-                            change(update.of(part), memory);
-                            return part.size();
-                        });
+    private long updateInParts(PointWrite.UpdateMatching update, Ids ids, RequestMemory memory) {
+        return CostlyFilter.writeInParts(ids, part -> change(update.of(part), memory));
     }
 
-    private void change(RowChange change, RequestMemory memory) {
-        if (change.ids().size() == 0) return;
-        long _ = backend.writes().change(name, change, null, memory, call.deadline());
+    private long change(RowChange change, RequestMemory memory) {
+        if (change.ids().size() == 0) return 0;
+        long changed = backend.writes().change(name, change, null, memory, call.deadline());
         wrote = true;
+        return changed;
     }
 
-    private void delete(Ids ids, @Nullable Condition where) {
-        if (ids.size() == 0) return;
+    /** Returns the number of ids that matched. */
+    private long delete(Ids ids, @Nullable Condition where) {
+        if (ids.size() == 0) return 0;
+        long matched = ids.size();
         if (where == null) {
             backend.writes().setDeleted(name, ids, true, null, call.deadline());
         } else {
-            backend.filters().deleteMatching(name, ids, where, call.deadline());
+            matched = backend.filters().deleteMatching(name, ids, where, call.deadline());
         }
         wrote = true;
+        return matched;
     }
 
     /** Pages in id order, because a write does not move a row in that order. */

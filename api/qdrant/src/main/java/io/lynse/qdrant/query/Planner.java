@@ -4,6 +4,7 @@ import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.model.score.Objective;
 import io.lynse.qdrant.filter.FilterTranslator;
+import io.lynse.qdrant.filter.TenantSearch;
 import io.lynse.qdrant.model.DocumentFound;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
@@ -85,7 +86,7 @@ final class Planner {
         if (request.hasScoreThreshold()) root.setScoreThreshold(request.getScoreThreshold());
         if (request.hasLookupFrom()) root.setLookupFrom(request.getLookupFrom());
         var planner = new Planner(schema, lookup);
-        Stage stage = planner.stage(root.build(), 0);
+        Stage stage = planner.stage(TenantSearch.apply(root.build(), schema), 0);
         return stage.and(Conditions.lacksId(planner.exampleIds));
     }
 
