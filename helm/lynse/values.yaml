@@ -313,6 +313,8 @@ qdrant:
   grpcPort: 6334
   # Database that the API serves.
   database: qdrant
+  # Origins of the web pages that may call the REST API, such as https://app.example.com.
+  corsOrigins: []
 
 otlp:
   # Port for OTLP logs over gRPC, in the pods and in the Service. Exporters default to 4317. 0 closes the port.

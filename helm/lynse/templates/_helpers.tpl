@@ -198,6 +198,10 @@ syslog-tls: {port: {{ . }}, protocol: TCP, variable: LYNSE_SYSLOG_TLS_LISTEN}
   value: {{ get $ports "qdrant-grpc" | quote }}
 - name: LYNSE_QDRANT_DATABASE
   value: {{ .Values.qdrant.database | default "qdrant" | quote }}
+{{- with .Values.qdrant.corsOrigins }}
+- name: LYNSE_QDRANT_CORS_ORIGINS
+  value: {{ join "," . | quote }}
+{{- end }}
 {{- end }}
 {{- with get $ports "otlp-grpc" }}
 - name: LYNSE_INGEST_OTLP_GRPC_LISTEN

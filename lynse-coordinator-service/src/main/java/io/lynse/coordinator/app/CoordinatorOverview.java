@@ -10,6 +10,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.history.EventHistory;
 import io.lynse.http.history.HistoryController;
+import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.InventoryController;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -22,8 +23,13 @@ import java.time.InstantSource;
 @Configuration(proxyBeanMethods = false)
 class CoordinatorOverview {
     @Bean
-    InventoryController inventoryController(MetadataAuthority authority, GroupCalls groups) {
-        return new InventoryController(new ClusterInventory(authority, groups));
+    CollectionInventory collectionInventory(MetadataAuthority authority, GroupCalls groups) {
+        return new ClusterInventory(authority, groups);
+    }
+
+    @Bean
+    InventoryController inventoryController(CollectionInventory inventory) {
+        return new InventoryController(inventory);
     }
 
     @Bean

@@ -4,6 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.history.EventHistory;
 import io.lynse.http.history.HistoryController;
+import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.InventoryController;
 import io.lynse.shard.database.EngineInventory;
 
@@ -16,8 +17,13 @@ import java.time.InstantSource;
 @Configuration(proxyBeanMethods = false)
 class StandaloneOverview {
     @Bean
-    InventoryController inventoryController(Engine engine) {
-        return new InventoryController(new EngineInventory(engine));
+    CollectionInventory collectionInventory(Engine engine) {
+        return new EngineInventory(engine);
+    }
+
+    @Bean
+    InventoryController inventoryController(CollectionInventory inventory) {
+        return new InventoryController(inventory);
     }
 
     @Bean

@@ -106,6 +106,9 @@ public class HttpApi {
     /** The lowest order for a service's own filters, which run after the filters of the API. */
     public static final int FILTERS_END = Ordered.HIGHEST_PRECEDENCE + 100;
 
+    /** The order of a filter that runs after the route lookup, and before the key is checked. */
+    public static final int BEFORE_API_KEY = Ordered.HIGHEST_PRECEDENCE + 2;
+
     private static final int CONNECTIONS_MAX = 8192; // Tomcat's default
 
     /** Spring settings that the API relies on; no flag changes them. */

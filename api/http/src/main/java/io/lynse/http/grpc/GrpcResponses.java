@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Writes the response of a unary call. The HTTP status is 200, and trailers carry the outcome. */
 public final class GrpcResponses {
@@ -51,6 +52,13 @@ public final class GrpcResponses {
         String retryAfter = response.getHeader("Retry-After");
         if (retryAfter != null) trailers.put("retry-after", retryAfter);
         start(response, trailers);
+    }
+
+    /** Returns the status code with which a call has ended, or UNKNOWN if it has none. */
+    public static int statusCode(HttpServletResponse response) {
+        Supplier<Map<String, String>> trailers = response.getTrailerFields();
+        String code = trailers == null ? null : trailers.get().get(STATUS);
+        return code == null ? Status.Code.UNKNOWN.value() : Integer.parseInt(code);
     }
 
     private static void start(HttpServletResponse response, Map<String, String> trailers) {

@@ -48,7 +48,11 @@ public final class RouteRegistry implements SmartInitializingSingleton {
 
     /** Looks up a request, and stores the result for {@link RouteMatch#of}. */
     public RouteMatch resolve(HttpServletRequest request) {
-        RouteMatch match = tableOf(request).find(request.getMethod(), request.getRequestURI());
+        SeparatePort port = SeparatePort.of(request);
+        String path = request.getRequestURI();
+        RouteMatch match =
+                tableOf(request)
+                        .find(request.getMethod(), port == null ? path : port.routePath(path));
         request.setAttribute(RouteMatch.ATTRIBUTE, match);
         return match;
     }

@@ -23,6 +23,16 @@ public interface SeparatePort {
     /** Returns the table that the filters use for this port's requests. Must be cheap. */
     RouteTable table();
 
+    /**
+     * Returns the path by which the table selects the route of a request. The port must serve the
+     * request by the same path.
+     *
+     * @param requestPath the path before decoding, without the query
+     */
+    default String routePath(String requestPath) {
+        return requestPath;
+    }
+
     /** Returns a header that can carry the API key, in addition to {@code Authorization}. */
     default @Nullable String keyHeader() {
         return null;

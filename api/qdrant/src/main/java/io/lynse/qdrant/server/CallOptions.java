@@ -45,9 +45,14 @@ final class CallOptions {
     static QueryDetails details(Message request) {
         return new QueryDetails(
                 null,
-                valueOf(request, "collection_name") instanceof String name ? name : null,
+                collection(request),
                 valueOf(request, "limit") instanceof Number limit ? limit.intValue() : null,
                 () -> valueOf(request, "filter") instanceof Message filter ? print(filter) : null);
+    }
+
+    /** Returns the collection or alias that a request names, or null. */
+    static @Nullable String collection(Message request) {
+        return valueOf(request, "collection_name") instanceof String name ? name : null;
     }
 
     private static String print(Message filter) {

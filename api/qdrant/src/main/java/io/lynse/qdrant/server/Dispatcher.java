@@ -14,6 +14,7 @@ import io.lynse.http.routetable.RoutePath;
 import io.lynse.http.routetable.Trait;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
 import io.lynse.model.text.Embedder.Purpose;
 import io.lynse.qdrant.api.Operation;
 import io.lynse.qdrant.api.QdrantApi;
@@ -72,6 +73,16 @@ final class Dispatcher {
 
     Deadline deadline() {
         return context.deadline();
+    }
+
+    /** Returns the context of a request that has no options. */
+    Call defaultCall(HttpServletRequest request) {
+        return new Call(database, BodyFilter.memory(request), ReadContext.defaults(), deadline());
+    }
+
+    /** Throws if this process must not serve collections. */
+    void requireServing() {
+        deployment.requireServing();
     }
 
     boolean isReady() {

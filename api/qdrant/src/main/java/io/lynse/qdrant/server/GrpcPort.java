@@ -97,8 +97,11 @@ final class GrpcPort extends QdrantPort {
         Deadline deadline = GrpcRequests.deadline(in, calls.deadline());
         long bytesMax =
                 operation.access() == Access.PUBLIC ? PUBLIC_MESSAGE_BYTES_MAX : messageBytesMax;
+        String endpoint = "/" + operation.name();
+        new RequestLabels(null, endpoint, null).attachTo(in);
         try {
             Message request = read(in, operation.prototype(), bytesMax);
+            new RequestLabels(null, endpoint, CallOptions.collection(request)).attachTo(in);
             Message response = calls.execute(operation, request, deadline, in, out);
             GrpcResponses.send(out, withTime(response, Dispatcher.secondsSince(start)));
         } finally {

@@ -6,9 +6,13 @@ import io.lynse.config.settings.QdrantSettings;
 import io.lynse.embeddings.TextVectors;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.RouteContext;
 import io.lynse.qdrant.api.QdrantApi;
+import io.lynse.qdrant.rest.RestEndpoint;
+import io.lynse.qdrant.service.RequestStatistics;
+import io.lynse.qdrant.service.ServiceEndpoints;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -46,6 +50,7 @@ public class QdrantPorts {
     @Bean
     Dispatcher qdrantDispatcher(
             Backend backend,
+            CollectionInventory inventory,
             TextVectors textVectors,
             QdrantSettings settings,
             RouteContext context,
@@ -54,7 +59,7 @@ public class QdrantPorts {
             RequestActivity activity,
             MeterRegistry registry) {
         return new Dispatcher(
-                new QdrantApi(backend, context),
+                new QdrantApi(backend, context).withClusterInfo(backend, inventory),
                 new Documents(backend, context.limits(), textVectors),
                 settings.database(),
                 context,
@@ -65,12 +70,43 @@ public class QdrantPorts {
     }
 
     @Bean
+    RequestStatistics qdrantStatistics() {
+        return new RequestStatistics();
+    }
+
+    @Bean
+    ServiceEndpoints qdrantServiceEndpoints(
+            Backend backend,
+            CollectionInventory inventory,
+            RequestStatistics statistics,
+            MeterRegistry registry) {
+        return new ServiceEndpoints(
+                QdrantApi.API_VERSION, backend.catalog(), inventory, statistics, registry);
+    }
+
+    @Bean
     QdrantServer qdrantServer(
             QdrantSettings settings,
             HttpApiSettings http,
             Tls tls,
-            ObjectProvider<Dispatcher> dispatcher) {
-        return new QdrantServer(settings, http, tls, SingletonSupplier.of(dispatcher::getObject));
+            ObjectProvider<Dispatcher> dispatcher,
+            ObjectProvider<RestEndpoint.Source> endpoints,
+            RequestStatistics statistics) {
+        return new QdrantServer(
+                settings,
+                http,
+                tls,
+                SingletonSupplier.of(dispatcher::getObject),
+                () -> endpoints.orderedStream().toList(),
+                statistics);
+    }
+
+    @Bean
+    FilterRegistrationBean<CorsFilter> qdrantCorsFilter(QdrantServer server) {
+        var registration = new FilterRegistrationBean<>(server.cors());
+        registration.setOrder(HttpApi.BEFORE_API_KEY);
+        registration.addUrlPatterns("/*");
+        return registration;
     }
 
     @Bean

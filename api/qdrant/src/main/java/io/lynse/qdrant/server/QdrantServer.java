@@ -5,6 +5,8 @@ import io.lynse.config.settings.QdrantSettings;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.routetable.SeparatePort;
 import io.lynse.http.tomcat.SeparateConnector;
+import io.lynse.qdrant.rest.RestEndpoint;
+import io.lynse.qdrant.service.RequestStatistics;
 import io.lynse.tls.Tls;
 
 import jakarta.servlet.Filter;
@@ -20,6 +22,7 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -34,22 +37,32 @@ final class QdrantServer
                 Filter {
     private final List<QdrantPort> ports = new ArrayList<>();
     private final List<SeparateConnector> connectors = new ArrayList<>();
+    private final RequestStatistics statistics;
+    private final CorsFilter cors;
 
     /**
      * Creates the server.
      *
      * @param dispatcher called only after all beans exist, because the web server is created first
+     * @param endpoints likewise
      */
     QdrantServer(
             QdrantSettings settings,
             HttpApiSettings http,
             Tls tls,
-            Supplier<Dispatcher> dispatcher) {
+            Supplier<Dispatcher> dispatcher,
+            Supplier<List<RestEndpoint.Source>> endpoints,
+            RequestStatistics statistics) {
+        this.statistics = statistics;
+        cors = new CorsFilter(settings.corsOrigins());
         Integer httpPort = settings.httpPort();
         if (httpPort != null) {
-            var rest = new RestPort(dispatcher);
+            var rest = new RestPort(dispatcher, endpoints, cors);
             ports.add(rest);
-            connectors.add(SeparateConnector.http(rest, httpPort, "--qdrant-http-port", tls));
+            var connector = SeparateConnector.http(rest, httpPort, "--qdrant-http-port", tls);
+            // Clients send these characters of a name or a payload path without percent-encoding.
+            connector.setProperty("relaxedPathChars", "[]^{}`");
+            connectors.add(connector);
         }
         Integer grpcPort = settings.grpcPort();
         if (grpcPort != null) {
@@ -57,6 +70,10 @@ final class QdrantServer
             ports.add(grpc);
             connectors.add(SeparateConnector.grpc(grpc, grpcPort, "--qdrant-grpc-port", tls));
         }
+    }
+
+    CorsFilter cors() {
+        return cors;
     }
 
     @Override
@@ -79,10 +96,15 @@ final class QdrantServer
         }
         var in = (HttpServletRequest) request;
         var out = (HttpServletResponse) response;
+        long start = System.nanoTime();
         try {
             port.serve(in, out);
         } catch (IOException | RuntimeException failure) {
             HttpErrors.write(in, out, failure);
+        } finally {
+            RequestLabels labels = RequestLabels.of(in);
+            if (labels != null)
+                statistics.record(labels.series(in, out), System.nanoTime() - start, Instant.now());
         }
     }
 }

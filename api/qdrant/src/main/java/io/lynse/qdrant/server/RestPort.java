@@ -3,17 +3,18 @@ package io.lynse.qdrant.server;
 import com.google.protobuf.Message;
 
 import io.lynse.http.codec.JsonOut;
-import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpErrors;
-import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
+import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RoutePath;
 import io.lynse.http.routetable.RouteTable;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.Deadline;
 import io.lynse.qdrant.api.Operation;
 import io.lynse.qdrant.model.QdrantErrors;
+import io.lynse.qdrant.rest.RestEndpoint;
+import io.lynse.qdrant.rest.RestExchange;
+import io.lynse.qdrant.rest.RestPaths;
 import io.lynse.qdrant.rest.RestRoute;
 import io.lynse.qdrant.rest.RestRoutes;
 
@@ -24,6 +25,7 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.util.UriUtils;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,110 +35,153 @@ import java.util.function.Supplier;
 
 /** Serves Qdrant's REST API. */
 final class RestPort extends QdrantPort {
-    private static final int RESPONSE_BYTES_EXPECTED = 1024;
-
-    private interface Handler {
-        void handle(HttpServletRequest request, HttpServletResponse response) throws IOException;
-    }
-
-    private record Endpoint(Route route, Handler handler) {}
+    private record Routing(List<RestEndpoint> endpoints, RouteTable table, RestPaths paths) {}
 
     private final Supplier<Dispatcher> dispatcher;
-    private final SingletonSupplier<List<Endpoint>> endpoints = SingletonSupplier.of(this::collect);
-    private final SingletonSupplier<RouteTable> table =
-            SingletonSupplier.of(
-                    () -> tableOf(endpoints.obtain().stream().map(Endpoint::route).toList()));
+    private final Supplier<List<RestEndpoint.Source>> sources;
+    private final CorsFilter cors;
+    private final SingletonSupplier<Routing> routing = SingletonSupplier.of(this::collect);
 
-    RestPort(Supplier<Dispatcher> dispatcher) {
+    RestPort(
+            Supplier<Dispatcher> dispatcher,
+            Supplier<List<RestEndpoint.Source>> sources,
+            CorsFilter cors) {
         this.dispatcher = dispatcher;
+        this.sources = sources;
+        this.cors = cors;
     }
 
     @Override
     public RouteTable table() {
-        return table.obtain();
+        return routing.obtain().table();
+    }
+
+    @Override
+    public String routePath(String requestPath) {
+        return routing.obtain().paths().normalize(requestPath);
     }
 
     @Override
     void serve(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long start = System.nanoTime();
         String method = request.getMethod();
-        String path = request.getRequestURI();
+        // The filters have checked the caller's role for exactly this path.
+        String path = RouteMatch.of(request).path();
         // The table has verified that overlapping routes require the same access.
-        for (Endpoint endpoint : endpoints.obtain()) {
-            if (endpoint.route().accepts(method) && endpoint.route().path().matches(path)) {
-                endpoint.handler().handle(request, response);
-                return;
-            }
+        for (RestEndpoint endpoint : routing.obtain().endpoints()) {
+            Route route = endpoint.route();
+            if (!route.accepts(method) || !route.path().matches(path)) continue;
+            Map<String, String> variables = variables(route.path(), path);
+            new RequestLabels(method, route.path().text(), variables.get("collection_name"))
+                    .attachTo(request);
+            endpoint.handler()
+                    .handle(
+                            new RestExchange(
+                                    request,
+                                    response,
+                                    variables,
+                                    dispatcher.get().defaultCall(request),
+                                    start));
+            return;
         }
         throw QdrantErrors.notFound("no such route: " + method + " " + path);
     }
 
-    private List<Endpoint> collect() {
-        var all = new ArrayList<Endpoint>();
+    /** An error that Tomcat detects passes no filter, and needs the CORS headers too. */
+    @Override
+    public void sendError(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            int status,
+            String code,
+            String message)
+            throws IOException {
+        var _ = cors.setHeaders(request, response);
+        super.sendError(request, response, status, code, message);
+    }
+
+    private Routing collect() {
+        var all = new ArrayList<RestEndpoint>();
         for (RestRoute route : RestRoutes.all()) all.add(endpoint(route));
+        for (RestEndpoint.Source source : sources.get()) {
+            for (RestEndpoint endpoint : source.endpoints()) all.add(whileServing(endpoint));
+        }
         for (String probe : List.of("healthz", "livez")) {
             all.add(
-                    new Endpoint(
+                    new RestEndpoint(
                             Dispatcher.probe("GET", "/" + probe),
-                            (_, response) ->
-                                    HttpErrors.text(response, 200, "healthz check passed")));
+                            exchange ->
+                                    HttpErrors.text(
+                                            exchange.response(), 200, "healthz check passed")));
         }
-        all.add(new Endpoint(Dispatcher.probe("GET", "/readyz"), (_, response) -> ready(response)));
-        return List.copyOf(all);
+        all.add(new RestEndpoint(Dispatcher.probe("GET", "/readyz"), this::ready));
+        List<Route> routes = all.stream().map(RestEndpoint::route).toList();
+        return new Routing(
+                List.copyOf(all),
+                tableOf(routes),
+                new RestPaths(routes.stream().map(route -> route.path().text()).toList()));
     }
 
-    private void ready(HttpServletResponse response) throws IOException {
+    private RestEndpoint whileServing(RestEndpoint endpoint) {
+        return new RestEndpoint(
+                endpoint.route(),
+                exchange -> {
+                    dispatcher.get().requireServing();
+                    endpoint.handler().handle(exchange);
+                });
+    }
+
+    private void ready(RestExchange exchange) throws IOException {
         if (dispatcher.get().isReady()) {
-            HttpErrors.text(response, 200, "all shards are ready");
+            HttpErrors.text(exchange.response(), 200, "all shards are ready");
         } else {
-            HttpErrors.text(response, 503, "some shards are not ready");
+            HttpErrors.text(exchange.response(), 503, "some shards are not ready");
         }
     }
 
-    private Endpoint endpoint(RestRoute rest) {
+    private RestEndpoint endpoint(RestRoute rest) {
         String name = rest.operation();
         Operation operation = name == null ? null : dispatcher.get().api().operation(name);
         if (operation == null) {
             String feature = name == null ? rest.refusedFeature() : name;
-            return new Endpoint(
-                    Route.of(List.of(rest.method()), rest.path(), Access.ANY, Trait.SCOPED),
-                    (_, _) -> {
+            return RestEndpoint.of(
+                    rest.method(),
+                    rest.path(),
+                    Access.ANY,
+                    _ -> {
                         throw QdrantErrors.unsupported(feature);
-                    });
+                    },
+                    Trait.SCOPED);
         }
-        Route route = Dispatcher.route(rest.method(), rest.path(), operation);
-        return new Endpoint(route, (in, out) -> call(rest, route.path(), operation, in, out));
+        return new RestEndpoint(
+                Dispatcher.route(rest.method(), rest.path(), operation),
+                exchange -> call(rest, operation, exchange));
     }
 
-    private void call(
-            RestRoute rest,
-            RoutePath path,
-            Operation operation,
-            HttpServletRequest in,
-            HttpServletResponse out)
+    private void call(RestRoute rest, Operation operation, RestExchange exchange)
             throws IOException {
-        long start = System.nanoTime();
+        HttpServletRequest in = exchange.request();
+        HttpServletResponse out = exchange.response();
         Dispatcher calls = dispatcher.get();
-        Deadline deadline = calls.deadline();
         try {
             rest.rejectUnreadParts(in.getQueryString(), in.getInputStream());
             Message request =
                     rest.decode(
-                            variables(path, in.getRequestURI()),
-                            new QueryParameters(in.getQueryString())::textOrNull,
+                            exchange.variables(),
+                            exchange.parameters()::textOrNull,
                             in.getInputStream(),
                             in.getContentLengthLong(),
-                            BodyFilter.memory(in));
-            Message response = calls.execute(operation, request, deadline, in, out);
-            out.setContentType("application/json");
-            var json = new JsonOut(RESPONSE_BYTES_EXPECTED, out.getOutputStream());
-            rest.encode(request, response, Dispatcher.secondsSince(start), json);
+                            exchange.call().memory());
+            Message response =
+                    calls.execute(operation, request, exchange.call().deadline(), in, out);
+            JsonOut json = exchange.openJson();
+            rest.encode(request, response, exchange.elapsedSeconds(), json);
             json.finish(out);
         } finally {
-            calls.record(operation, start);
+            calls.record(operation, exchange.startNanos());
         }
     }
 
-    /** Tomcat has already rejected a path with invalid percent-encoding. */
     private static Map<String, String> variables(RoutePath declared, String path) {
         if (!(declared instanceof RoutePath.Template template)) return Map.of();
         var values = new HashMap<String, String>();
@@ -144,11 +189,24 @@ final class RestPort extends QdrantPort {
         for (int i = 0; i < given.length; i++) {
             String segment = template.segments().get(i);
             if (segment.startsWith("{")) {
-                values.put(
-                        segment.substring(1, segment.length() - 1),
-                        UriUtils.decode(given[i], StandardCharsets.UTF_8));
+                String name = segment.substring(1, segment.length() - 1);
+                values.put(name, decode(name, given[i]));
             }
         }
         return values;
+    }
+
+    /** Tomcat validates the percent-encoding only up to a semicolon. */
+    private static String decode(String variable, String segment) {
+        if (segment.indexOf('%') < 0) return segment;
+        try {
+            String bytes = UriUtils.decode(segment, StandardCharsets.ISO_8859_1);
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(StandardCharsets.ISO_8859_1.encode(bytes))
+                    .toString();
+        } catch (IllegalArgumentException | CharacterCodingException malformed) {
+            throw QdrantErrors.badRequest(variable + ": the percent-encoding is not valid UTF-8");
+        }
     }
 }

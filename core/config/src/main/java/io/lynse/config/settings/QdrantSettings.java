@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
+import java.util.List;
+import java.util.regex.Pattern;
+
 /** The settings of the Qdrant-compatible API. A port that is null stays closed. */
 @SettingGroup(topic = "qdrant")
 @ConfigurationProperties("lynse.qdrant")
@@ -41,10 +44,36 @@ public record QdrantSettings(
                                 "The database that the Qdrant-compatible API serves. It is created"
                                         + " with its first collection.")
                 @DefaultValue("qdrant")
-                String database) {
+                String database,
+        @Env("LYNSE_QDRANT_CORS_ORIGINS")
+                @Setting(
+                        section = "qdrant",
+                        label = "ORIGIN",
+                        help =
+                                "Origins of the web pages that may call the Qdrant-compatible REST"
+                                        + " API, such as `https://app.example.com`. `*` allows"
+                                        + " every origin.")
+                @DefaultValue
+                List<String> corsOrigins) {
+
+    /** A browser sends an origin without a path, and without the default port of its scheme. */
+    private static final Pattern ORIGIN =
+            Pattern.compile(
+                    "(?i)(?!http://.*:80$|https://.*:443$)[a-z][a-z0-9+.-]*://"
+                            + "([a-z0-9._-]+|\\[[0-9a-f:.]+])(:[0-9]{1,5})?");
 
     public QdrantSettings {
-        Definition.checkAll(QdrantSettings.class, httpPort, grpcPort, database);
+        Definition.checkAll(QdrantSettings.class, httpPort, grpcPort, database, corsOrigins);
+        corsOrigins = corsOrigins.stream().filter(origin -> !origin.isEmpty()).toList();
+        for (String origin : corsOrigins) {
+            if (!origin.equals("*") && !ORIGIN.matcher(origin).matches()) {
+                throw new IllegalArgumentException(
+                        "--qdrant-cors-origins: expected * or an origin such as"
+                                + " https://app.example.com, without a path, a wildcard or the"
+                                + " scheme's default port: "
+                                + origin);
+            }
+        }
         if (httpPort != null && httpPort.equals(grpcPort)) {
             throw new IllegalArgumentException(
                     "--qdrant-http-port and --qdrant-grpc-port must differ: " + httpPort);

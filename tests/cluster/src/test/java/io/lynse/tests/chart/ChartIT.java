@@ -63,6 +63,7 @@ class ChartIT {
                     "LYNSE_QDRANT_HTTP_PORT",
                     "LYNSE_QDRANT_GRPC_PORT",
                     "LYNSE_QDRANT_DATABASE",
+                    "LYNSE_QDRANT_CORS_ORIGINS",
                     "LYNSE_SYSLOG_UDP",
                     "LYNSE_SYSLOG_TCP",
                     "LYNSE_SYSLOG_TLS_LISTEN",

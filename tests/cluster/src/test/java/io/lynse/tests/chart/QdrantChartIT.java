@@ -21,7 +21,9 @@ class QdrantChartIT {
                         .render(
                                 Helm.CHART.resolve("ci/defaults.yaml"),
                                 "--set",
-                                "layout=" + layout + ",qdrant.enabled=true,qdrant.grpcPort=7000");
+                                "layout=" + layout + ",qdrant.enabled=true,qdrant.grpcPort=7000",
+                                "--set",
+                                "qdrant.corsOrigins={https://a.example,http://b.example:3000}");
         for (JsonNode manifest : chart.all()) StrictKubernetes.check(manifest);
         for (JsonNode workload : chart.workloads()) {
             JsonNode container = workload.at("/spec/template/spec/containers/0");
@@ -32,6 +34,8 @@ class QdrantChartIT {
             assertThat(ChartIT.variables(container))
                     .containsEntry("LYNSE_QDRANT_HTTP_PORT", "6333")
                     .containsEntry("LYNSE_QDRANT_GRPC_PORT", "7000")
+                    .containsEntry(
+                            "LYNSE_QDRANT_CORS_ORIGINS", "https://a.example,http://b.example:3000")
                     .containsEntry("LYNSE_QDRANT_DATABASE", "qdrant");
             assertThat(container.at("/ports").findValuesAsText("containerPort"))
                     .contains("6333", "7000");
