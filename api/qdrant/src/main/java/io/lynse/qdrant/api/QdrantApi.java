@@ -11,6 +11,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 
 import io.lynse.backend.Backend;
+import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Trait;
@@ -26,7 +27,9 @@ import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.point.PointReads;
 import io.lynse.qdrant.point.PointWrites;
 import io.lynse.qdrant.query.Queries;
+import io.lynse.qdrant.service.ClusterInfo;
 import io.qdrant.client.grpc.Collections.ChangeAliases;
+import io.qdrant.client.grpc.Collections.CollectionClusterInfoRequest;
 import io.qdrant.client.grpc.Collections.CollectionExistsRequest;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.DeleteCollection;
@@ -117,7 +120,6 @@ public final class QdrantApi {
                 "Collections/ListShardKeys");
         refuse(
                 "Qdrant's cluster operations; use `lynse status`",
-                "Collections/CollectionClusterInfo",
                 "Collections/UpdateCollectionClusterSetup");
         refuse(
                 "Qdrant's snapshots; use Lynse's snapshots or backups",
@@ -127,6 +129,16 @@ public final class QdrantApi {
                 "Snapshots/CreateFull",
                 "Snapshots/ListFull",
                 "Snapshots/DeleteFull");
+    }
+
+    /** Adds the operation that describes a collection's shards. It is never forwarded. */
+    public QdrantApi withClusterInfo(Backend backend, CollectionInventory inventory) {
+        add(
+                "Collections/CollectionClusterInfo",
+                READ,
+                CollectionClusterInfoRequest.getDefaultInstance(),
+                new ClusterInfo(new Schemas(backend), inventory)::describe);
+        return this;
     }
 
     public List<Operation> operations() {

@@ -195,7 +195,7 @@ record JsonMapping(
         String name = value.getName().replace("FieldType", "");
         if (name.contains("Unknown") || (type.equals("Datatype") && name.equals("Default")))
             return "";
-        return type.equals("Distance")
+        return type.equals("Distance") || type.equals("ReplicaState")
                 ? name
                 : WORD_BOUNDARY.matcher(name).replaceAll("_").toLowerCase(Locale.ROOT);
     }

@@ -3,6 +3,7 @@ package io.lynse.qdrant.rest;
 import com.google.protobuf.Message;
 
 import io.qdrant.client.grpc.Collections.ChangeAliases;
+import io.qdrant.client.grpc.Collections.CollectionClusterInfoRequest;
 import io.qdrant.client.grpc.Collections.CollectionExistsRequest;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.DeleteCollection;
@@ -43,7 +44,7 @@ import io.qdrant.client.grpc.QdrantOuterClass;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The table of Qdrant's REST routes, except for the health probes. */
+/** The table of Qdrant's REST routes, except for those that are a {@link RestEndpoint}. */
 public final class RestRoutes {
     private static final String COLLECTION = "/collections/{collection_name}";
     private static final String POINTS = COLLECTION + "/points";
@@ -93,6 +94,11 @@ public final class RestRoutes {
                         COLLECTION + "/exists",
                         "Collections/CollectionExists",
                         CollectionExistsRequest.getDefaultInstance()),
+                route(
+                        "GET",
+                        COLLECTION + "/cluster",
+                        "Collections/CollectionClusterInfo",
+                        CollectionClusterInfoRequest.getDefaultInstance()),
                 route(
                         "POST",
                         "/collections/aliases",
@@ -246,14 +252,7 @@ public final class RestRoutes {
                                 "GET ~/shards",
                                 "PUT ~/shards",
                                 "POST ~/shards/delete"),
-                        refuse(
-                                "Qdrant's cluster API",
-                                "GET /cluster",
-                                "GET /cluster/telemetry",
-                                "POST /cluster/recover",
-                                "DELETE /cluster/peer/{peer_id}",
-                                "GET ~/cluster",
-                                "POST ~/cluster"),
+                        refuse("Qdrant's cluster operations", "POST ~/cluster"),
                         refuse(
                                 "Qdrant's snapshots",
                                 "GET /snapshots",
@@ -273,9 +272,10 @@ public final class RestRoutes {
                                 "PUT ~/shards/{shard_id}/snapshots/recover",
                                 "GET ~/shards/{shard_id}/snapshots/{snapshot_name}",
                                 "DELETE ~/shards/{shard_id}/snapshots/{snapshot_name}"),
-                        refuse("Qdrant's telemetry", "GET /telemetry"),
-                        refuse("Qdrant's metrics", "GET /metrics"),
-                        refuse("the issues API", "GET /issues", "DELETE /issues"),
+                        refuse(
+                                "Qdrant's dashboard; use /console/ on the HTTP port",
+                                "GET /dashboard"),
+                        refuse("memory reports of a collection", "GET ~/memory"),
                         refuse("quotas", "GET /quotas", "PUT /quotas"),
                         refuse("write locks", "GET /locks", "POST /locks"),
                         refuse("optimization reports", "GET ~/optimizations"))
