@@ -25,7 +25,7 @@ enum BodyLayout implements JsonTree.Layout {
             case VECTORS -> key.equals("indices") ? PAYLOAD : VECTORS;
             case REQUEST, QUERY, EXAMPLES ->
                     switch (key) {
-                        case "payload", "payloads", "metadata" -> PAYLOAD;
+                        case "payload", "payloads", "metadata", "defaults" -> PAYLOAD;
                         case "vector", "vectors", "values" -> VECTORS;
                         case "query", "nearest" -> QUERY;
                         case "positive", "negative" -> EXAMPLES;

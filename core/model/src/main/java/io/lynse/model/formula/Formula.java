@@ -66,6 +66,14 @@ public record Formula(Term root) {
         return terms;
     }
 
+    public List<Condition> conditions() {
+        var conditions = new ArrayList<Condition>();
+        for (Term term : terms()) {
+            if (term instanceof Term.Matches(Condition where)) conditions.add(where);
+        }
+        return conditions;
+    }
+
     private static void collect(Term term, int depth, Size size, List<Term> into) {
         size.addTerm(depth);
         into.add(term);

@@ -1,0 +1,34 @@
+package io.lynse.engine.filter;
+
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.error.LynseException;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Tests single rows against the conditions of one request. Use it on a compute thread. */
+public final class RowConditions {
+    private final Map<Condition, Filter> filters = new HashMap<>();
+    private final Deadline deadline;
+
+    /**
+     * Parses the conditions.
+     *
+     * @throws LynseException InvalidArgument if one of them is invalid
+     */
+    public RowConditions(List<Condition> conditions, Deadline deadline) {
+        this.deadline = deadline;
+        for (Condition condition : conditions) filters.computeIfAbsent(condition, Filter::of);
+    }
+
+    /** Returns whether a row matches one of the conditions that the constructor received. */
+    public boolean matches(Condition condition, PartRows rows, int row) throws IOException {
+        // A matcher keeps the values of its last row. Reusing thousands could fill the heap.
+        return Objects.requireNonNull(filters.get(condition)).matcher(deadline).matches(rows, row);
+    }
+}
