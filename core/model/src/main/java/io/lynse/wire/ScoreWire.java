@@ -7,8 +7,12 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Query;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.field.Fields;
+import io.lynse.model.formula.Formula;
+import io.lynse.model.formula.FormulaSyntax;
 import io.lynse.model.index.Metric;
 import io.lynse.model.score.Candidates;
+import io.lynse.model.score.FormulaScorer;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
@@ -67,6 +71,8 @@ public final class ScoreWire {
         var out = ScorerSpec.newBuilder();
         return switch (scorer) {
             case VectorScorer vectors -> out.setVectors(vectorScorer(vectors));
+            case FormulaScorer(Formula formula) ->
+                    out.setFormula(ByteString.copyFrom(FormulaSyntax.encode(formula).encoded()));
             case Scorer.Shuffle(long seed) -> out.setShuffleSeed(seed);
         };
     }
@@ -74,6 +80,10 @@ public final class ScoreWire {
     private static Scorer scorer(ScorerSpec message) {
         return switch (message.getKindCase()) {
             case VECTORS -> vectorScorer(message.getVectors());
+            case FORMULA ->
+                    new FormulaScorer(
+                            FormulaSyntax.decode(
+                                    Fields.checked(message.getFormula().toByteArray())));
             case SHUFFLE_SEED -> new Scorer.Shuffle(message.getShuffleSeed());
             case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of scorer");
         };

@@ -3,6 +3,7 @@ package io.lynse.engine;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.score.FormulaRowScorer;
 import io.lynse.engine.score.RowScorer;
 import io.lynse.engine.score.ScoreSearch;
 import io.lynse.engine.score.VectorScorers;
@@ -13,6 +14,8 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.formula.Formula;
+import io.lynse.model.score.FormulaScorer;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;
@@ -47,6 +50,9 @@ record CollectionScorer(ViewRunner views, ScanKernels kernels) {
             RowScorer scorer =
                     switch (request.scorer()) {
                         case Scorer.Shuffle shuffle -> RowScorer.of(shuffle);
+                        case FormulaScorer(Formula formula) ->
+                                new FormulaRowScorer(
+                                        formula, request.candidates(), timer, deadline);
                         case VectorScorer vectors -> {
                             VectorField field = definition(id, vectors.definedField());
                             vectors.requireFits(field, rows.view().dimension());

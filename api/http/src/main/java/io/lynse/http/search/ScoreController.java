@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The route that ranks rows with a scorer: by examples, by MaxSim, or as a rescoring stage. */
+/** The route that ranks rows with a scorer: by examples, by MaxSim or by a formula. */
 @Controller
 final class ScoreController {
 
@@ -55,18 +55,21 @@ final class ScoreController {
             Deadline deadline) {
         CollectionName name = body.collection();
         var window = HitWindow.of(context.limits(), body);
-        ScoreStrategy.Inputs inputs = ScoreStrategy.read(body);
-        List<QueryVector> vectors = inputs.vectors();
-        String field = RequestValues.namedField(body.textOrNull("vector_field"));
-        Metric metric =
-                vectors.getFirst() instanceof QueryVector.Sparse ? Metric.IP : metric(name, field);
-        if (body.flag("idf", false))
-            vectors = weigh(name, field, vectors, memory, reading, deadline);
+        ScoreStrategy strategy = ScoreStrategy.read(body);
+        Candidates candidates = FormulaJson.withScores(body, candidates(body.idsOrNull("ids")));
         var request =
                 new ScoreRequest(
-                        new VectorScorer(field, metric, vectors, inputs.objective()),
+                        strategy == ScoreStrategy.FORMULA
+                                ? FormulaJson.scorer(body, candidates)
+                                : vectorScorer(
+                                        name,
+                                        body,
+                                        strategy.inputs(body),
+                                        memory,
+                                        reading,
+                                        deadline),
                         RequestValues.condition(body.textOrNull("where")),
-                        candidates(body.idsOrNull("ids")),
+                        candidates,
                         window.end(),
                         body.flag("return_fields", false));
         Hits hits =
@@ -80,6 +83,22 @@ final class ScoreController {
                                 window,
                                 request.withFields(),
                                 "SCORER"));
+    }
+
+    private VectorScorer vectorScorer(
+            CollectionName name,
+            JsonObject body,
+            ScoreStrategy.Inputs inputs,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        List<QueryVector> vectors = inputs.vectors();
+        String field = RequestValues.namedField(body.textOrNull("vector_field"));
+        Metric metric =
+                vectors.getFirst() instanceof QueryVector.Sparse ? Metric.IP : metric(name, field);
+        if (body.flag("idf", false))
+            vectors = weigh(name, field, vectors, memory, reading, deadline);
+        return new VectorScorer(field, metric, vectors, inputs.objective());
     }
 
     private @Nullable Candidates candidates(@Nullable Ids ids) {

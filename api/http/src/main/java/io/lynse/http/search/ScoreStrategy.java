@@ -21,7 +21,8 @@ enum ScoreStrategy {
     SUM_SCORES("positive", "negative"),
     DISCOVER("query", "positive", "negative"),
     CONTEXT("positive", "negative"),
-    FEEDBACK("query", "examples", "ratings", "coefficients");
+    FEEDBACK("query", "examples", "ratings", "coefficients"),
+    FORMULA("formula", "scores");
 
     /** The vectors of a request, in the order that the objective expects. */
     record Inputs(List<QueryVector> vectors, Objective objective) {}
@@ -33,8 +34,8 @@ enum ScoreStrategy {
         this.keys = List.of(keys);
     }
 
-    /** Reads the strategy of a request with its vectors, and refuses the keys of other ones. */
-    static Inputs read(JsonObject body) {
+    /** Reads the strategy of a request, and refuses the keys of other ones. */
+    static ScoreStrategy read(JsonObject body) {
         ScoreStrategy strategy =
                 named(Objects.requireNonNullElse(body.textOrNull("strategy"), NEAREST.key()));
         for (ScoreStrategy other : values()) {
@@ -43,7 +44,7 @@ enum ScoreStrategy {
                     throw invalid(key, "does not apply to the strategy " + strategy.key());
             }
         }
-        return strategy.inputs(body);
+        return strategy;
     }
 
     private static ScoreStrategy named(String name) {
@@ -59,7 +60,8 @@ enum ScoreStrategy {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    private Inputs inputs(JsonObject body) {
+    /** Reads the vectors of a strategy other than {@link #FORMULA}. */
+    Inputs inputs(JsonObject body) {
         var vectors = new ArrayList<QueryVector>();
         if (keys.contains("query")) {
             body.require("query");
@@ -88,6 +90,7 @@ enum ScoreStrategy {
                     case DISCOVER -> new Objective.Discover();
                     case CONTEXT -> new Objective.Context();
                     case FEEDBACK -> feedback(body, examples.size());
+                    case FORMULA -> throw new IllegalStateException("a formula has no vectors");
                 });
     }
 

@@ -143,17 +143,19 @@ Search:
         idf: {type: boolean, default: false, description: Multiplies each query value by the inverse document frequency of its index in the collection.}
       params: *ranked
     POST /score_search:
-      summary: Rank rows by examples or by MaxSim
+      summary: Rank rows by examples, by MaxSim or by a formula
       description: Scores every row that matches the filter, or only the given ids. The strategy determines which of query, positive, negative and examples apply.
       body:
         <<: *topK
-        strategy: {type: string, enum: [nearest, best_score, sum_scores, discover, context, feedback], default: nearest}
+        strategy: {type: string, enum: [nearest, best_score, sum_scores, discover, context, feedback, formula], default: nearest}
         query~: &anyVector {description: "A dense vector, a sparse vector, or a multivector as a list of dense vectors.", example: [1, 0]}
         positive~: [*anyVector]
         negative~: [*anyVector]
         examples~: [*anyVector]
         ratings~: [number]
         coefficients~: [number]
+        formula~: {description: "A number, or an object with one operator and its options.", example: {field: price, default: 0}}
+        scores~: {type: array, items: [number|null], description: "For each earlier search, one score or null per id."}
         vector_field: *vectorField
         idf: {type: boolean, default: false, description: Weights sparse vectors by inverse document frequency.}
         ids~: [Id]

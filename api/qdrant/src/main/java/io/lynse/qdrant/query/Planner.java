@@ -138,6 +138,8 @@ final class Planner {
         if (query.hasOrderBy() && request.hasScoreThreshold()) {
             throw QdrantErrors.badRequest("Can't use score_threshold with an order_by query.");
         }
+        if (query.hasFormula() && request.getPrefetchCount() == 0)
+            throw QdrantErrors.wrongInput("cannot apply Formula without prefetches");
         if (query.hasFusion() || query.hasRrf()) {
             if (!request.getUsing().isEmpty()) {
                 throw QdrantErrors.badRequest(
@@ -194,7 +196,8 @@ final class Planner {
             case RRF -> rankFusion(query.getRrf(), request.getPrefetchCount());
             case DISCOVER -> discover(request, query.getDiscover());
             case CONTEXT -> context(request, query.getContext());
-            case FORMULA -> throw QdrantErrors.unsupported("formula queries");
+            case FORMULA ->
+                    new Scoring.ByFormula(FormulaTranslator.translate(query.getFormula(), schema));
             case RELEVANCE_FEEDBACK -> feedback(request, query.getRelevanceFeedback());
         };
     }

@@ -3,6 +3,7 @@ package io.lynse.qdrant.query;
 import io.lynse.model.OrderedId;
 import io.lynse.model.RowId;
 import io.lynse.model.ValueOrder;
+import io.lynse.model.formula.Formula;
 import io.lynse.model.score.Objective;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
@@ -42,6 +43,8 @@ sealed interface Scoring {
      */
     record RankFusion(long k, List<Float> weights) implements Scoring {}
 
+    record ByFormula(Formula formula) implements Scoring {}
+
     record ScoreFusion() implements Scoring {}
 
     /** Returns the order of results, best first. All hits are equal if there is no order. */
@@ -58,7 +61,7 @@ sealed interface Scoring {
             case Nearest nearest ->
                     nearest.space().higherIsBetter() ? Hit.HIGHEST_FIRST : Hit.LOWEST_FIRST;
             case Diverse diverse -> order(diverse.nearest());
-            case ByVectors _, RankFusion _, ScoreFusion _ -> Hit.HIGHEST_FIRST;
+            case ByVectors _, ByFormula _, RankFusion _, ScoreFusion _ -> Hit.HIGHEST_FIRST;
         };
     }
 }

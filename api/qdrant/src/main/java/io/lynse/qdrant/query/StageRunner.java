@@ -12,7 +12,9 @@ import io.lynse.model.RowId;
 import io.lynse.model.ValueOrder;
 import io.lynse.model.attachment.SparseWeighting;
 import io.lynse.model.field.Fields;
+import io.lynse.model.formula.Formula;
 import io.lynse.model.score.Candidates;
+import io.lynse.model.score.FormulaScorer;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
@@ -75,6 +77,8 @@ final class StageRunner {
                     case Scoring.Diverse diverse -> diverse(stage, diverse, sources, limit);
                     case Scoring.ByVectors query ->
                             byVectors(stage, query, sources, limit, wantsFields);
+                    case Scoring.ByFormula(Formula formula) ->
+                            byFormula(stage, formula, sources, limit, wantsFields);
                     case Scoring.RankFusion(long k, List<Float> weights) ->
                             fuse(
                                     () -> Fusions.byRank(sources, k, weights),
@@ -249,7 +253,7 @@ final class StageRunner {
                 .toList();
     }
 
-    /** Qdrant's threshold is inclusive for fused scores only. */
+    /** Qdrant's threshold is inclusive for fused scores and formulas only. */
     private List<Hit> fuse(Supplier<List<Hit>> fusion, @Nullable Float threshold, int limit) {
         return Computations.run(call, fusion).stream()
                 .takeWhile(hit -> threshold == null || hit.score() >= threshold)
@@ -293,6 +297,18 @@ final class StageRunner {
         List<Hit> hits = score(scorer, stage, candidates(sources), limit, withFields);
         // Qdrant compares the threshold in the order of the distance, even for these scores.
         return cut(hits, stage.threshold(), query.space());
+    }
+
+    private List<Hit> byFormula(
+            Stage stage, Formula formula, List<List<Hit>> sources, int limit, boolean withFields) {
+        Float threshold = stage.threshold();
+        try (RequestMemory memory = call.memory().sibling()) {
+            memory.countHeap(PrefetchScores.heapBytes(sources));
+            Candidates candidates = Computations.run(call, () -> PrefetchScores.of(sources));
+            return score(new FormulaScorer(formula), stage, candidates, limit, withFields).stream()
+                    .takeWhile(hit -> threshold == null || hit.score() >= threshold)
+                    .toList();
+        }
     }
 
     private Scorer scorer(VectorSpace space, List<VectorData> vectors, Objective objective) {

@@ -85,7 +85,8 @@ final class RequestReader {
             case OrderBy.Builder order when json.isString() -> order.setKey(json.string());
             case StartFrom.Builder start -> startFrom(start, json);
             case IdfParams.Builder _ when "global".equals(json.value()) -> {}
-            case Points.Formula.Builder _ -> throw QdrantErrors.unsupported("formula queries");
+            case Points.Formula.Builder formula ->
+                    formula.setExpression(FormulaReader.expression(json));
             case ShardKeySelector.Builder _ ->
                     throw QdrantErrors.unsupported("shard keys (`" + json.path() + "`)");
             default -> {
@@ -236,6 +237,7 @@ final class RequestReader {
             return;
         }
         members(query, json);
+        if (query.hasFormula()) FormulaReader.readDefaults(query.getFormulaBuilder(), json);
         if (json.has("mmr") && query.hasNearest()) {
             VectorInput nearest = query.getNearest();
             read(

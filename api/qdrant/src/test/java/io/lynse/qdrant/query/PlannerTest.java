@@ -150,7 +150,8 @@ class PlannerTest {
                     query { relevance_feedback { feedback {} } } | 422 | strategy
                     query { relevance_feedback { feedback {} strategy { naive { b: -1 } } } } | 422 | naive.b
                     query { relevance_feedback { feedback { score: nan } strategy { naive {} } } } | 422 | score
-                    query { formula {} } | 400 | formula
+                    query { formula {} } | 400 | Formula without prefetches
+                    prefetch {} query { formula {} } | 400 | an expression is missing
                     """)
     void rejects(String request, int status, String named) {
         assertThatThrownBy(() -> plan(request))

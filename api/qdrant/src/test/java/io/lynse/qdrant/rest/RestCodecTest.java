@@ -112,7 +112,7 @@ class RestCodecTest {
                     POST /points/count | {'filter': | 400 | Format error in JSON body
                     POST /points/count | [] | 400 | Format error in JSON body
                     POST /points/query | {'query':{}} | 400 | query: expected
-                    POST /points/query | {'query':{'formula':1}} | 400 | does not support formula
+                    POST /points/query | {'query':{'formula':{'sum':[1,true]}}} | 400 | query.formula.sum[1]
                     POST /points/query | {'query':{'text':'a'}} | 400 | does not support `query.text`
                     POST /points/query | {'query':[1],'params':{'max_sparse_dims':1}} | 400 | does not support `params.max_sparse_dims`
                     POST /points/discover | {} | 400 | limit
