@@ -112,6 +112,14 @@ public interface CatalogOperations {
     default void requirePropertySupport(Deadline deadline) {}
 
     /**
+     * Checks that every process of the cluster has a format level. Call this method before storing
+     * a property that an older version would ignore.
+     *
+     * @throws LynseException Unavailable if a process of the cluster runs an older version
+     */
+    default void requireFormatLevel(int level, Deadline deadline) {}
+
+    /**
      * Updates this process's copy of the catalog to every acknowledged change. If the metadata is
      * unavailable, it returns after about a second and the copy stays as it is.
      */

@@ -217,7 +217,11 @@ public final class CollectionService {
     }
 
     public void requirePropertySupport(Deadline deadline) {
-        gate.requireEverywhere(FormatLevel.ROW_CHANGES, deadline.atMost(PROPOSAL_TIMEOUT));
+        requireFormatLevel(FormatLevel.ROW_CHANGES, deadline);
+    }
+
+    public void requireFormatLevel(int level, Deadline deadline) {
+        gate.requireEverywhere(level, deadline.atMost(PROPOSAL_TIMEOUT));
     }
 
     /** An older metadata owner would ignore the number of shards, and choose other groups. */

@@ -146,6 +146,11 @@ final class ClusterCatalog implements CatalogOperations {
     }
 
     @Override
+    public void requireFormatLevel(int level, Deadline deadline) {
+        collections.requireFormatLevel(level, deadline);
+    }
+
+    @Override
     public SortedMap<String, String> listAliases(String database) {
         ClusterImage image = catalog.confirmedImage();
         if (!image.databases().contains(database))

@@ -215,8 +215,9 @@ public final class HttpErrors {
     }
 
     private static void setRetryAfter(HttpServletResponse response, HttpRejection rejection) {
-        if (rejection.status() == 429 || rejection.status() == 503)
-            response.setHeader("Retry-After", Long.toString(rejection.retryAfter().toSeconds()));
+        Duration retryAfter = rejection.retryAfter();
+        if (retryAfter != null && (rejection.status() == 429 || rejection.status() == 503))
+            response.setHeader("Retry-After", Long.toString(retryAfter.toSeconds()));
     }
 
     private static void plain(

@@ -1,5 +1,7 @@
 package io.lynse.http.error;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 
 /**
@@ -12,7 +14,7 @@ public final class HttpRejection extends RuntimeException {
     private final int status;
     private final String code;
     private final String reason;
-    private final Duration retryAfter;
+    private final @Nullable Duration retryAfter;
 
     /**
      * Creates a rejection whose error body has the given {@code code}, and {@code reason} as its
@@ -22,8 +24,12 @@ public final class HttpRejection extends RuntimeException {
         this(status, code, reason, Duration.ofSeconds(1));
     }
 
-    /** Creates a rejection with status 429 or 503, and the time after which a retry can succeed. */
-    public HttpRejection(int status, String code, String reason, Duration retryAfter) {
+    /**
+     * Creates a rejection with status 429 or 503.
+     *
+     * @param retryAfter the time after which a retry can succeed, or null if it never can
+     */
+    public HttpRejection(int status, String code, String reason, @Nullable Duration retryAfter) {
         super(reason, null, false, false);
         this.status = status;
         this.code = code;
@@ -44,7 +50,8 @@ public final class HttpRejection extends RuntimeException {
     }
 
     /** Returns the value of {@code Retry-After}, rounded up to whole seconds. */
-    Duration retryAfter() {
+    @Nullable Duration retryAfter() {
+        if (retryAfter == null) return null;
         return Duration.ofSeconds(Math.max(1, retryAfter.plusNanos(999_999_999).toSeconds()));
     }
 }

@@ -35,7 +35,7 @@ import java.util.Set;
  */
 public final class ScopedBackend {
     private static final Set<String> WITHOUT_DATA =
-            Set.of("refresh", "requireSupport", "requirePropertySupport");
+            Set.of("refresh", "requireSupport", "requirePropertySupport", "requireFormatLevel");
 
     private ScopedBackend() {}
 

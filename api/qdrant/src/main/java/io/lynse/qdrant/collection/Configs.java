@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates and merges the collection-wide settings. Lynse tunes its storage and indexes itself, so
- * these settings are only stored and reported. Those that would change results are refused.
+ * these settings, except strict mode, are only stored and reported. Those that would change results
+ * are refused.
  */
 @SuppressWarnings("deprecation") // clients still send and read on_disk and on_disk_payload
 final class Configs {
@@ -102,7 +103,9 @@ final class Configs {
             else config.setQuantizationConfig(quantization);
         }
         if (request.hasStrictModeConfig())
-            config.mergeStrictModeConfig(request.getStrictModeConfig());
+            config.setStrictModeConfig(
+                    StrictModeSettings.merged(
+                            before.getStrictModeConfig(), request.getStrictModeConfig()));
         request.getMetadataMap()
                 .forEach(
                         (key, value) -> {
@@ -146,8 +149,7 @@ final class Configs {
     }
 
     private static CollectionConfig checked(CollectionConfig config) {
-        if (config.getStrictModeConfig().getEnabled())
-            throw QdrantErrors.unsupported("strict mode (strict_mode_config.enabled)");
+        StrictModeSettings.check(config.getStrictModeConfig());
         QdrantErrors.requireAtLeast("shard_number", config.getParams().getShardNumber(), 1);
         QdrantErrors.requireAtLeast(
                 "replication_factor", config.getParams().getReplicationFactor(), 1);

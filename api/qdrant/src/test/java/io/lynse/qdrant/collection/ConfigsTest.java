@@ -78,7 +78,9 @@ class ConfigsTest {
                     optimizers_config{deleted_threshold:nan} | 422 | optimizers_config.deleted_threshold
                     quantization_config{scalar{type:Int8 quantile:0.4}} | 422 | quantization_config.scalar.quantile
                     sharding_method:Custom | 400 | does not support shard keys
-                    strict_mode_config{enabled:true} | 400 | does not support strict mode
+                    strict_mode_config{enabled:true max_resident_memory_percent:90} | 400 | does not support strict_mode_config.max_resident_memory_percent
+                    strict_mode_config{enabled:true read_rate_limit:0} | 422 | strict_mode_config.read_rate_limit
+                    strict_mode_config{enabled:true sparse_config{sparse_config{key:'s' value{max_length:0}}}} | 422 | sparse_config.s.max_length
                     """)
     void rejectsInvalidSettings(String request, int status, String field) {
         assertRejected(() -> create(request), status, field);
@@ -90,9 +92,11 @@ class ConfigsTest {
                 () ->
                         Configs.updated(
                                 Configs.DEFAULTS,
-                                parse(UpdateCollection.class, "strict_mode_config{enabled:true}")),
-                400,
-                "strict mode");
+                                parse(
+                                        UpdateCollection.class,
+                                        "strict_mode_config{enabled:true max_query_limit:0}")),
+                422,
+                "max_query_limit");
         assertRejected(
                 () ->
                         Configs.updated(
