@@ -28,6 +28,7 @@ import io.lynse.qdrant.point.PointReads;
 import io.lynse.qdrant.point.PointWrites;
 import io.lynse.qdrant.query.Queries;
 import io.lynse.qdrant.service.ClusterInfo;
+import io.lynse.qdrant.strict.StrictMode;
 import io.qdrant.client.grpc.Collections.ChangeAliases;
 import io.qdrant.client.grpc.Collections.CollectionClusterInfoRequest;
 import io.qdrant.client.grpc.Collections.CollectionExistsRequest;
@@ -85,9 +86,11 @@ public final class QdrantApi {
 
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Operation recordModel;
+    private final StrictMode strictMode;
 
     public QdrantApi(Backend backend, RouteContext context) {
         var schemas = new Schemas(backend);
+        strictMode = new StrictMode(backend, schemas);
         recordModel =
                 new Operation(
                         "lynse/RecordEmbeddingModel",
@@ -344,7 +347,8 @@ public final class QdrantApi {
         BiFunction<Message, Call, Message> checked =
                 (request, call) -> {
                     ShardKeys.refuse(request);
-                    return handler.apply((Q) request, call);
+                    return strictMode.run(
+                            request, call, allowed -> handler.apply((Q) allowed, call));
                 };
         String name = "qdrant." + method;
         operations.put(name, new Operation(name, access, Set.of(traits), prototype, checked));
