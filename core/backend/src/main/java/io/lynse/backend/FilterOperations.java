@@ -11,6 +11,7 @@ import io.lynse.model.WholeRow;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.page.WholeRowRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -48,20 +49,35 @@ public interface FilterOperations {
     long deleteMatching(CollectionName name, Ids ids, Condition where, Deadline deadline);
 
     /**
+     * Reads live rows. Unlike {@link #retrieve} and {@link #scan}, it can load multivectors.
+     *
+     * @param memory the memory that is charged for the result
+     */
+    List<WholeRow> readWholeRows(
+            CollectionName name,
+            WholeRowRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline);
+
+    /**
      * Reads live rows in the order of the ids. Ids without a live row are skipped, and a repeated
      * id counts only at its first position.
      *
      * @param withVectors whether to return the main vector and the attachments
      * @param memory the memory that is charged for the result
      */
-    List<WholeRow> retrieve(
+    default List<WholeRow> retrieve(
             CollectionName name,
             Ids ids,
             boolean withFields,
             boolean withVectors,
             RequestMemory memory,
             ReadContext reading,
-            Deadline deadline);
+            Deadline deadline) {
+        var request = new WholeRowRequest(new WholeRowRequest.ById(ids), withFields, withVectors);
+        return readWholeRows(name, request, memory, reading, deadline);
+    }
 
     /**
      * Reads the first live rows that match a filter, in {@link RowId#ORDER}. The result has fewer
@@ -72,7 +88,7 @@ public interface FilterOperations {
      * @param withVectors whether to return the main vector and the attachments
      * @param memory the memory that is charged for the result
      */
-    List<WholeRow> scan(
+    default List<WholeRow> scan(
             CollectionName name,
             @Nullable RowId from,
             @Nullable Condition where,
@@ -81,5 +97,10 @@ public interface FilterOperations {
             boolean withVectors,
             RequestMemory memory,
             ReadContext reading,
-            Deadline deadline);
+            Deadline deadline) {
+        var request =
+                new WholeRowRequest(
+                        new WholeRowRequest.Scan(from, where, limit), withFields, withVectors);
+        return readWholeRows(name, request, memory, reading, deadline);
+    }
 }

@@ -9,6 +9,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.PropertyChange;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
 
 import java.util.List;
@@ -48,7 +49,9 @@ public final class DefinitionRules {
     static Decision define(
             ClusterImage image, CollectionName name, CollectionDefinition definition) {
         Optional<LynseError> error =
-                levelError(image).or(() -> validationError(image, name, definition));
+                levelError(image)
+                        .or(() -> fieldLevelError(image, definition))
+                        .or(() -> validationError(image, name, definition));
         if (error.isPresent()) return Decision.rejected(error.get());
         CollectionSpec spec = definition.spec();
         return Decision.accepted(
@@ -97,6 +100,15 @@ public final class DefinitionRules {
                 new LynseError.Conflict(
                         "collection properties require that every node is confirmed to support"
                                 + " them"));
+    }
+
+    private static Optional<LynseError> fieldLevelError(
+            ClusterImage image, CollectionDefinition definition) {
+        if (image.formatLevel() >= VectorField.formatLevel(definition.vectorFields()))
+            return Optional.empty();
+        return Optional.of(
+                new LynseError.Conflict(
+                        "multivectors require that every node is confirmed to support them"));
     }
 
     private static Optional<LynseError> growthError(ClusterImage image, long addedBytes) {

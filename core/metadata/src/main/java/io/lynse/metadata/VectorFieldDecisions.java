@@ -2,7 +2,6 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionSpec;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
 
 import java.util.Optional;
@@ -12,11 +11,13 @@ final class VectorFieldDecisions {
     private VectorFieldDecisions() {}
 
     static Decision create(ClusterImage image, CollectionImage collection, VectorField field) {
-        if (image.formatLevel() < FormatLevel.ATTACHMENTS) {
+        if (image.formatLevel() < field.formatLevel()) {
             return Decision.rejected(
                     new LynseError.Conflict(
-                            "the cluster has not confirmed that all its nodes support named vector"
-                                    + " fields"));
+                            "the cluster has not confirmed that all its nodes support "
+                                    + (field.multivector()
+                                            ? "multivectors"
+                                            : "named vector fields")));
         }
         if (field.name().equals(VectorField.DEFAULT_NAME)) {
             return invalid(

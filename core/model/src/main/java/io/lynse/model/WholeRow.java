@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields the fields, which are empty if they were not requested
  * @param vector the main vector, or null if vectors were not requested or the row has none
- * @param attachments the other vectors, which are empty if vectors were not requested
+ * @param attachments the other vectors, which are empty if vectors were not requested. Only the
+ *     requested multivectors are loaded.
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record WholeRow(

@@ -1,9 +1,14 @@
 package io.lynse.wire;
 
+import com.google.protobuf.UnsafeByteOperations;
+
+import io.lynse.model.Vectors;
+import io.lynse.model.attachment.MultivectorCodec;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.wire.v1.AttachedVectors;
+import io.lynse.wire.v1.Multivector;
 import io.lynse.wire.v1.SparseComponents;
 import io.lynse.wire.v1.SparseFrequencies;
 
@@ -47,6 +52,27 @@ public final class AttachedVectorWire {
         return factory.apply(indices, values);
     }
 
+    /** Returns a message that shares the elements of the vectors. */
+    public static Multivector multivector(Vectors vectors) {
+        return Multivector.newBuilder()
+                .setDimension(vectors.dimension())
+                .setEncoding(Wire.elementType(vectors.encoding()))
+                .setElements(UnsafeByteOperations.unsafeWrap(vectors.data().duplicate()))
+                .build();
+    }
+
+    /**
+     * Decodes a multivector.
+     *
+     * @throws IllegalArgumentException if the elements are not a whole number of vectors
+     */
+    public static Vectors multivector(Multivector message) {
+        return MultivectorCodec.matrix(
+                message.getDimension(),
+                Wire.elementType(message.getEncoding()),
+                message.getElements().asReadOnlyByteBuffer());
+    }
+
     public static SparseFrequencies statistics(SparseStatistics statistics) {
         return SparseFrequencies.newBuilder()
                 .setRows(statistics.rows())
@@ -70,6 +96,9 @@ public final class AttachedVectorWire {
         attachments
                 .namedSparse()
                 .forEach((name, vector) -> out.putNamedSparse(name, sparse(vector)));
+        attachments
+                .multivectors()
+                .forEach((field, vectors) -> out.putMultivectors(field, multivector(vectors)));
         return out.setLacksMain(attachments.lacksMain()).build();
     }
 
@@ -80,7 +109,14 @@ public final class AttachedVectorWire {
         var namedSparse = new TreeMap<String, SparseVector>();
         message.getNamedSparseMap()
                 .forEach((name, vector) -> namedSparse.put(name, sparseKeepingZeros(vector)));
+        var multivectors = new TreeMap<String, Vectors>();
+        message.getMultivectorsMap()
+                .forEach((field, vectors) -> multivectors.put(field, multivector(vectors)));
         return new RowAttachments(
-                sparse(message.getSparse()), named, message.getLacksMain(), namedSparse);
+                sparse(message.getSparse()),
+                named,
+                message.getLacksMain(),
+                namedSparse,
+                multivectors);
     }
 }

@@ -17,6 +17,7 @@ import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Converts reads of whole rows to and from protobuf messages. */
 public final class WholeRowWire {
@@ -32,7 +33,8 @@ public final class WholeRowWire {
                 ReadWholeRowsRequest.newBuilder()
                         .setCollectionId(collection.value())
                         .setWithFields(read.withFields())
-                        .setWithVectors(read.withVectors());
+                        .setWithVectors(read.withVectors())
+                        .addAllMultivectors(read.multivectors());
         return switch (read.selection()) {
             case WholeRowRequest.ById(Ids ids) -> out.setIds(Wire.ids(ids));
             case WholeRowRequest.Scan scan -> out.setScan(scan(scan));
@@ -52,7 +54,11 @@ public final class WholeRowWire {
                     case WHICH_NOT_SET ->
                             throw new IllegalArgumentException("the request selects no rows");
                 };
-        return new WholeRowRequest(selection, request.getWithFields(), request.getWithVectors());
+        return new WholeRowRequest(
+                selection,
+                request.getWithFields(),
+                request.getWithVectors(),
+                Set.copyOf(request.getMultivectorsList()));
     }
 
     /** Returns a reply whose rows are copied to a block of {@code memory}. */

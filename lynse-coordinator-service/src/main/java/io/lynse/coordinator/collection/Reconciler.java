@@ -14,6 +14,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.slf4j.Logger;
@@ -124,8 +125,8 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                 throw new LynseException(leadership.noLeaderError());
             }
             try {
-                if (repair instanceof CatalogRepair.DefineVectorField) {
-                    gate.requireForEntries(FormatLevel.ATTACHMENTS, Set.of(group), deadline);
+                if (repair instanceof CatalogRepair.DefineVectorField(_, VectorField field)) {
+                    gate.requireForEntries(field.formatLevel(), Set.of(group), deadline);
                 }
                 schema.repair(group, entry(group, repair), lease, deadline);
             } catch (LynseException failed) {
@@ -158,7 +159,8 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                 !collection.vectorFields().isEmpty()
                         && collection.indexMode() != null
                         && authority.image().formatLevel() >= FormatLevel.ROW_CHANGES
-                        && gate.allowsEntries(FormatLevel.ROW_CHANGES, Set.of(group));
+                        && gate.allowsEntries(
+                                VectorField.formatLevel(collection.vectorFields()), Set.of(group));
         return withFields
                 ? OutgoingEntry.createWithFields(collection)
                 : OutgoingEntry.create(collection);

@@ -10,14 +10,11 @@ import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
-import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -56,33 +53,12 @@ record ClusterFilters(CatalogLookup catalog, AttachmentWriteService writes, Page
     }
 
     @Override
-    public List<WholeRow> retrieve(
+    public List<WholeRow> readWholeRows(
             CollectionName name,
-            Ids ids,
-            boolean withFields,
-            boolean withVectors,
+            WholeRowRequest request,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {
-        var request = new WholeRowRequest(new WholeRowRequest.ById(ids), withFields, withVectors);
-        return catalog.withCollection(
-                name,
-                collection -> reads.readWholeRows(collection, request, memory, reading, deadline));
-    }
-
-    @Override
-    public List<WholeRow> scan(
-            CollectionName name,
-            @Nullable RowId from,
-            @Nullable Condition where,
-            int limit,
-            boolean withFields,
-            boolean withVectors,
-            RequestMemory memory,
-            ReadContext reading,
-            Deadline deadline) {
-        var scan = new WholeRowRequest.Scan(from, where, limit);
-        var request = new WholeRowRequest(scan, withFields, withVectors);
         return catalog.withCollection(
                 name,
                 collection -> reads.readWholeRows(collection, request, memory, reading, deadline));

@@ -27,6 +27,7 @@ final class VectorFieldDocument {
         out.put("dtypes", field.elementType().text());
         out.put("index_mode", field.indexMode().text());
         out.put("index_parameters", JSON.writeValueAsString(field.parameters().byName()));
+        if (field.multivector()) out.put("multivector", true);
         return out;
     }
 
@@ -40,7 +41,8 @@ final class VectorFieldDocument {
                 entry.get("dim").required("expected a whole number").integer(0),
                 StateDocument.elementType(entry.get("dtypes")),
                 mode,
-                parameters(entry.get("index_parameters"), mode));
+                parameters(entry.get("index_parameters"), mode),
+                entry.get("multivector").bool(false));
     }
 
     private static IndexParameters parameters(ConfigValue json, IndexMode mode) {

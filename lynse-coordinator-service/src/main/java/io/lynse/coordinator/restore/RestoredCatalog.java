@@ -11,7 +11,6 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
 
 import org.slf4j.Logger;
@@ -61,10 +60,10 @@ final class RestoredCatalog {
             }
         }
         try {
-            for (Command command : missingVectorFields(image, catalog)) {
+            for (Command.CreateVectorField command : missingVectorFields(image, catalog)) {
                 context.gate()
                         .requireForCommands(
-                                FormatLevel.ATTACHMENTS,
+                                command.field().formatLevel(),
                                 Set.of(group.id()),
                                 Deadline.after(CALL_TIMEOUT));
                 context.commands().propose(command, Deadline.after(CALL_TIMEOUT));
@@ -80,8 +79,9 @@ final class RestoredCatalog {
     }
 
     /** Returns the commands that create the group's fields that the image lacks. */
-    static List<Command> missingVectorFields(ClusterImage image, GroupCatalog catalog) {
-        var commands = new ArrayList<Command>();
+    static List<Command.CreateVectorField> missingVectorFields(
+            ClusterImage image, GroupCatalog catalog) {
+        var commands = new ArrayList<Command.CreateVectorField>();
         for (CollectionImage collection : image.collections().values()) {
             for (VectorField field :
                     catalog.vectorFields().getOrDefault(collection.id(), List.of())) {

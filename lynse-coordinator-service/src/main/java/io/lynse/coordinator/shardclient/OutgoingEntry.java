@@ -88,7 +88,8 @@ public final class OutgoingEntry {
     public boolean isCreate() {
         return type == EntryType.CREATE_DATABASE
                 || type == EntryType.CREATE_COLLECTION
-                || type == EntryType.DEFINE_COLLECTION;
+                || type == EntryType.DEFINE_COLLECTION
+                || type == EntryType.DEFINE_COLLECTION_V2;
     }
 
     /** Returns whether the entry drops a database or a collection. */
@@ -169,7 +170,7 @@ public final class OutgoingEntry {
     public static OutgoingEntry defineVectorField(
             CollectionId collection, VectorField field, boolean replaceIndex, RequestId request) {
         return new OutgoingEntry(
-                EntryType.DEFINE_VECTOR_FIELD,
+                EntryWire.defineVectorFieldType(field),
                 EntryWire.defineVectorField(collection, field, replaceIndex, request));
     }
 
@@ -262,14 +263,15 @@ public final class OutgoingEntry {
 
     /**
      * Like {@link #create}, and includes the named vector fields. The collection must have an index
-     * mode, and the group needs {@code FormatLevel.ROW_CHANGES}.
+     * mode, and the group needs {@link VectorField#formatLevel(java.util.List)}.
      */
     public static OutgoingEntry createWithFields(CollectionImage collection) {
         var out = DefineCollection.newBuilder().setCollection(createMessage(collection));
         collection
                 .vectorFields()
                 .forEach(field -> out.addVectorFields(EntryWire.vectorField(field)));
-        return new OutgoingEntry(EntryType.DEFINE_COLLECTION, out.build());
+        return new OutgoingEntry(
+                EntryWire.defineCollectionType(collection.vectorFields()), out.build());
     }
 
     private static CreateCollection createMessage(CollectionImage collection) {

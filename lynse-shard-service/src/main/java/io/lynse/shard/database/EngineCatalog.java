@@ -19,6 +19,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
 import io.lynse.wire.AliasWire;
 import io.lynse.wire.DefinitionWire;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
@@ -210,7 +211,7 @@ final class EngineCatalog implements CatalogOperations {
             return StandaloneEntries.expect(
                             CollectionChanged.class,
                             entries.apply(
-                                    EntryType.DEFINE_COLLECTION,
+                                    EntryWire.defineCollectionType(definition.vectorFields()),
                                     DefinitionWire.message(name, definition),
                                     deadline))
                     .info();

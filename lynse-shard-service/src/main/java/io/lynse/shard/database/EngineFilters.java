@@ -9,7 +9,6 @@ import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
-import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.page.PageRequest;
@@ -19,8 +18,6 @@ import io.lynse.model.page.WholeRowRequest;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.EntryWire;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -86,33 +83,13 @@ final class EngineFilters implements FilterOperations {
     }
 
     @Override
-    public List<WholeRow> retrieve(
+    public List<WholeRow> readWholeRows(
             CollectionName name,
-            Ids ids,
-            boolean withFields,
-            boolean withVectors,
+            WholeRowRequest request,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {
         membership.checkDirectRead(reading);
-        var request = new WholeRowRequest(new WholeRowRequest.ById(ids), withFields, withVectors);
-        return engine.readWholeRows(catalog.collectionId(name), request, memory, deadline);
-    }
-
-    @Override
-    public List<WholeRow> scan(
-            CollectionName name,
-            @Nullable RowId from,
-            @Nullable Condition where,
-            int limit,
-            boolean withFields,
-            boolean withVectors,
-            RequestMemory memory,
-            ReadContext reading,
-            Deadline deadline) {
-        membership.checkDirectRead(reading);
-        var scan = new WholeRowRequest.Scan(from, where, limit);
-        var request = new WholeRowRequest(scan, withFields, withVectors);
         return engine.readWholeRows(catalog.collectionId(name), request, memory, deadline);
     }
 }

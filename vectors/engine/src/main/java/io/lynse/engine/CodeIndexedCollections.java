@@ -39,6 +39,7 @@ record CodeIndexedCollections(
         CodeIndexSpec main = CodeIndexSpec.of(record.info().indexMode(), record.indexParameters());
         if (main != null) keys.add(CodeIndexKey.of(IndexedVectors.MAIN, main));
         for (VectorField field : record.vectorFields()) {
+            if (field.multivector()) continue;
             CodeIndexSpec spec = CodeIndexSpec.of(field.indexMode(), field.parameters());
             HnswIndex graph = HnswIndex.of(field.indexMode(), field.parameters());
             IndexedVectors vectors = NamedVectorSearcher.vectorsOf(field);

@@ -16,7 +16,6 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
 import io.lynse.model.WriteKind;
@@ -25,6 +24,7 @@ import io.lynse.model.field.Fields;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.page.WholeRowRequest;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,25 +101,9 @@ class FilteredDeleteTest {
                     }
 
                     @Override
-                    public List<WholeRow> retrieve(
+                    public List<WholeRow> readWholeRows(
                             CollectionName name,
-                            Ids ids,
-                            boolean withFields,
-                            boolean withVectors,
-                            RequestMemory pageMemory,
-                            ReadContext reading,
-                            Deadline until) {
-                        throw new AssertionError("unexpected call");
-                    }
-
-                    @Override
-                    public List<WholeRow> scan(
-                            CollectionName name,
-                            @Nullable RowId from,
-                            @Nullable Condition where,
-                            int limit,
-                            boolean withFields,
-                            boolean withVectors,
+                            WholeRowRequest request,
                             RequestMemory pageMemory,
                             ReadContext reading,
                             Deadline until) {

@@ -162,12 +162,19 @@ public final class CollectionChanges {
                 yield Map.of(Settings.DENSE + name, Settings.encode(params));
             }
             case VectorSpace.Dense dense
-                    when dense.size() == params.getSize()
-                            && dense.distance() == params.getDistance()
-                            && explicit(dense.datatype()) == explicit(params.getDatatype()) ->
+                    when !params.hasMultivectorConfig() && matches(dense, params) ->
                     Map.of();
-            case VectorSpace.Dense _, VectorSpace.Sparse _ -> throw otherDefinition(name);
+            case VectorSpace.Multi multi
+                    when params.hasMultivectorConfig() && matches(multi.row(), params) ->
+                    Map.of();
+            case VectorSpace _ -> throw otherDefinition(name);
         };
+    }
+
+    private static boolean matches(VectorSpace.Dense dense, VectorParams params) {
+        return dense.size() == params.getSize()
+                && dense.distance() == params.getDistance()
+                && explicit(dense.datatype()) == explicit(params.getDatatype());
     }
 
     private static Datatype explicit(Datatype type) {
@@ -186,7 +193,7 @@ public final class CollectionChanges {
             case VectorSpace.Sparse sparse
                     when sparse.idf() == (config.getModifier() == Modifier.Idf) ->
                     Map.of();
-            case VectorSpace.Dense _, VectorSpace.Sparse _ -> throw otherDefinition(name);
+            case VectorSpace _ -> throw otherDefinition(name);
         };
     }
 

@@ -17,6 +17,7 @@ import io.qdrant.client.grpc.Collections.Datatype;
 import io.qdrant.client.grpc.Collections.GetCollectionInfoRequest;
 import io.qdrant.client.grpc.Collections.GetCollectionInfoResponse;
 import io.qdrant.client.grpc.Collections.ListCollectionsResponse;
+import io.qdrant.client.grpc.Collections.MultiVectorConfig;
 import io.qdrant.client.grpc.Collections.OptimizerStatus;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
 import io.qdrant.client.grpc.Collections.UpdateQueueInfo;
@@ -121,12 +122,15 @@ public final class CollectionReads {
             Schema schema, Map<String, VectorParams> stored) {
         var all = new TreeMap<String, VectorParams>();
         for (VectorSpace space : schema.vectors().values()) {
-            if (!(space instanceof VectorSpace.Dense dense)) continue;
+            VectorSpace single = space instanceof VectorSpace.Multi multi ? multi.row() : space;
+            if (!(single instanceof VectorSpace.Dense dense)) continue;
             VectorParams.Builder params =
                     stored.getOrDefault(dense.name(), VectorParams.getDefaultInstance()).toBuilder()
                             .setSize(dense.size())
                             .setDistance(dense.distance());
             if (dense.datatype() != Datatype.Default) params.setDatatype(dense.datatype());
+            if (space instanceof VectorSpace.Multi)
+                params.setMultivectorConfig(MultiVectorConfig.getDefaultInstance());
             all.put(dense.name(), params.build());
         }
         return all;

@@ -11,18 +11,22 @@ import io.lynse.model.index.IndexParameters;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.Datatype;
-import io.qdrant.client.grpc.Collections.Distance;
+import io.qdrant.client.grpc.Collections.MultiVectorComparator;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
 import io.qdrant.client.grpc.Collections.VectorParams;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * Translates a request for a new collection into its definition. The unnamed vector, or otherwise
- * the first dense one, becomes the main vector. The other dense vectors become vector fields.
+ * the first dense one, becomes the main vector. The other dense vectors and all multivectors become
+ * vector fields.
  */
 final class Definitions {
     /** The limit for a vector's name in UTF-8. Its field name can be twice as long. */
@@ -48,7 +52,7 @@ final class Definitions {
         var properties = new TreeMap<String, String>();
         properties.put(CollectionProperties.AUTO_COMPACT, "true");
         properties.put(Settings.CONFIG, Settings.encode(Configs.created(request)));
-        String main = dense.containsKey("") ? "" : dense.keySet().stream().findFirst().orElse(null);
+        String main = mainVector(dense);
         var fields = new ArrayList<VectorField>();
         dense.forEach(
                 (name, params) -> {
@@ -77,10 +81,19 @@ final class Definitions {
         }
         return new CollectionDefinition(
                 new CollectionSpec((int) params.getSize(), elementType(params), null, shards),
-                indexMode(params.getDistance()),
+                indexMode(params),
                 IndexParameters.NONE,
                 fields,
                 properties);
+    }
+
+    private static @Nullable String mainVector(Map<String, VectorParams> dense) {
+        List<String> single =
+                dense.entrySet().stream()
+                        .filter(each -> !each.getValue().hasMultivectorConfig())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        return single.contains("") ? "" : single.stream().findFirst().orElse(null);
     }
 
     static VectorField field(String name, VectorParams params) {
@@ -88,15 +101,17 @@ final class Definitions {
                 Settings.fieldOf(name),
                 (int) params.getSize(),
                 elementType(params),
-                indexMode(params.getDistance()),
-                IndexParameters.NONE);
+                indexMode(params),
+                IndexParameters.NONE,
+                params.hasMultivectorConfig());
     }
 
     static void checkDense(String name, VectorParams params) {
         checkName(name);
         String field = name.isEmpty() ? "vectors" : "vectors." + name;
-        if (params.hasMultivectorConfig())
-            throw QdrantErrors.unsupported("multivectors (multivector_config)");
+        if (params.getMultivectorConfig().getComparator() != MultiVectorComparator.MaxSim) {
+            throw QdrantErrors.wrongInput(field + ".multivector_config.comparator must be max_sim");
+        }
         if (params.getSize() > CollectionSpec.DIMENSION_MAX
                 && params.getSize() <= QDRANT_DIMENSION_MAX) {
             throw QdrantErrors.unsupported(
@@ -144,9 +159,9 @@ final class Definitions {
                 : ElementType.FLOAT32;
     }
 
-    private static IndexMode indexMode(Distance distance) {
+    private static IndexMode indexMode(VectorParams params) {
         String metric =
-                switch (distance) {
+                switch (params.getDistance()) {
                     case Cosine -> "COS";
                     case Euclid -> "L2";
                     case Dot -> "IP";
@@ -155,6 +170,7 @@ final class Definitions {
                             throw QdrantErrors.wrongInput(
                                     "vectors.distance must be Cosine, Euclid, Dot or Manhattan");
                 };
-        return IndexMode.parse("HNSW-" + metric).orElseThrow();
+        return IndexMode.parse((params.hasMultivectorConfig() ? "FLAT-" : "HNSW-") + metric)
+                .orElseThrow();
     }
 }

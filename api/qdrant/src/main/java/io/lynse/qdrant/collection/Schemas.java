@@ -145,14 +145,7 @@ public final class Schemas {
                                                 distance(info.metric()),
                                                 params.getDatatype()));
                             } else if (field != null) {
-                                vectors.put(
-                                        vector,
-                                        new VectorSpace.Dense(
-                                                vector,
-                                                field.name(),
-                                                field.dimension(),
-                                                distance(field.metric()),
-                                                params.getDatatype()));
+                                vectors.put(vector, space(vector, field, params.getDatatype()));
                             }
                         });
         settings.sparse()
@@ -178,16 +171,16 @@ public final class Schemas {
                         distance(info.metric()),
                         datatype(info.elementType())));
         for (VectorField field : backend.vectorFields().listVectorFields(name)) {
-            vectors.put(
-                    field.name(),
-                    new VectorSpace.Dense(
-                            field.name(),
-                            field.name(),
-                            field.dimension(),
-                            distance(field.metric()),
-                            datatype(field.elementType())));
+            vectors.put(field.name(), space(field.name(), field, datatype(field.elementType())));
         }
         return new Schema(name, info.dimension(), vectors, settings.payloadIndexes(), true);
+    }
+
+    private static VectorSpace space(String name, VectorField field, Datatype datatype) {
+        Distance distance = distance(field.metric());
+        return field.multivector()
+                ? new VectorSpace.Multi(name, field.name(), field.dimension(), distance, datatype)
+                : new VectorSpace.Dense(name, field.name(), field.dimension(), distance, datatype);
     }
 
     private static Distance distance(Metric metric) {

@@ -1,11 +1,18 @@
 package io.lynse.qdrant.model;
 
 import io.lynse.http.error.HttpRejection;
+import io.lynse.model.ElementType;
+import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.qdrant.client.grpc.Points;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** A client's vector, validated against its {@link VectorSpace} and prepared for the engine. */
 public sealed interface VectorData {
@@ -13,6 +20,8 @@ public sealed interface VectorData {
     record Dense(float[] values) implements VectorData {}
 
     record Sparse(SparseVector values) implements VectorData {}
+
+    record Multi(Vectors values) implements VectorData {}
 
     /**
      * Converts a vector in its current or its deprecated form.
@@ -29,13 +38,15 @@ public sealed interface VectorData {
                             vector.getSparse().getIndicesList(),
                             vector.getSparse().getValuesList(),
                             space);
-            case MULTI_DENSE -> throw QdrantErrors.unsupported("multivectors");
+            case MULTI_DENSE -> multi(field, vector.getMultiDense().getVectorsList(), space);
             case DOCUMENT -> throw new DocumentFound();
             case IMAGE, OBJECT ->
                     throw QdrantErrors.unsupported(
                             "server-side inference from images or objects; send vectors");
             case VECTOR_NOT_SET -> {
-                if (vector.hasVectorsCount()) throw QdrantErrors.unsupported("multivectors");
+                if (vector.hasVectorsCount() && !vector.hasIndices()) {
+                    yield multi(field, unflatten(field, vector).getVectorsList(), space);
+                }
                 yield vector.hasIndices()
                         ? sparse(
                                 field,
@@ -47,11 +58,110 @@ public sealed interface VectorData {
         };
     }
 
-    static Dense dense(String field, List<Float> components, VectorSpace space) {
+    /** Converts a dense vector. As in Qdrant, it is also valid as a multivector of one vector. */
+    static VectorData dense(String field, List<Float> components, VectorSpace space) {
         if (components.isEmpty())
             throw QdrantErrors.validation(field, "dense vector must not be empty");
-        if (!(space instanceof VectorSpace.Dense dense)) throw wrongKind(space, "sparse", "dense");
-        return new Dense(dense.prepare(toArray(components)));
+        return switch (space) {
+            case VectorSpace.Dense dense -> new Dense(dense.prepare(toArray(components)));
+            case VectorSpace.Multi multi ->
+                    new Multi(Vectors.of(multi.row().prepare(toArray(components))));
+            case VectorSpace.Sparse _ -> throw wrongKind(space, "sparse", "dense");
+        };
+    }
+
+    /** Converts a multivector. Each of its vectors is prepared like a dense vector. */
+    static Multi multi(String field, List<Points.DenseVector> vectors, VectorSpace space) {
+        checkShape(field, vectors);
+        return multi(
+                vectors.size(),
+                vectors.getFirst().getDataCount(),
+                row -> {
+                    Points.DenseVector vector = vectors.get(row);
+                    var components = new float[vector.getDataCount()];
+                    for (int i = 0; i < components.length; i++) components[i] = vector.getData(i);
+                    return components;
+                },
+                space);
+    }
+
+    /**
+     * Validates and prepares a stored multivector for a space, which may be another than its own.
+     */
+    static Multi multi(Vectors stored, VectorSpace space) {
+        return multi(stored.count(), stored.dimension(), stored::row, space);
+    }
+
+    private static Multi multi(
+            int count, int dimension, IntFunction<float[]> rows, VectorSpace space) {
+        if (!(space instanceof VectorSpace.Multi multi)) {
+            throw QdrantErrors.wrongInput(
+                    "Conversion between multi and regular vectors failed: the vector '"
+                            + space.name()
+                            + "' has no multivector_config, but a multivector was given");
+        }
+        VectorSpace.Dense each = multi.row();
+        ByteBuffer matrix =
+                ByteBuffer.allocate(count * dimension * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        FloatBuffer elements = matrix.asFloatBuffer();
+        for (int row = 0; row < count; row++) elements.put(each.prepare(rows.apply(row)));
+        return new Multi(new Vectors(count, dimension, ElementType.FLOAT32, matrix));
+    }
+
+    /** Splits the deprecated form of a multivector, which has all elements in one list. */
+    @SuppressWarnings("deprecation") // clients before 1.16 send the deprecated fields
+    static Points.MultiDenseVector unflatten(String field, Points.Vector vector) {
+        int count = vector.getVectorsCount();
+        int elements = vector.getDataCount();
+        if (count == 0) throw invalidShape(field, "vectors count must be greater than 0");
+        if (elements == 0) throw invalidShape(field, "multi vector must not be empty");
+        checkSize(field, elements);
+        if (count < 0 || elements % count != 0) {
+            throw invalidShape(
+                    field,
+                    "invalid dense vector length for vectors count: "
+                            + elements
+                            + " elements, "
+                            + Integer.toUnsignedString(count)
+                            + " vectors");
+        }
+        int dimension = elements / count;
+        Points.MultiDenseVector.Builder multi = Points.MultiDenseVector.newBuilder();
+        for (int from = 0; from < elements; from += dimension) {
+            Points.DenseVector.Builder row = Points.DenseVector.newBuilder();
+            for (int i = 0; i < dimension; i++) row.addData(vector.getData(from + i));
+            multi.addVectors(row.build());
+        }
+        return multi.build();
+    }
+
+    private static void checkShape(String field, List<Points.DenseVector> vectors) {
+        if (vectors.isEmpty()) throw invalidShape(field, "multi vector must not be empty");
+        if (vectors.stream().anyMatch(vector -> vector.getDataCount() == 0)) {
+            throw invalidShape(field, "all vectors must be non-empty");
+        }
+        checkSize(field, vectors.stream().mapToLong(Points.DenseVector::getDataCount).sum());
+        for (Points.DenseVector vector : vectors) {
+            if (vector.getDataCount() == vectors.getFirst().getDataCount()) continue;
+            throw invalidShape(
+                    field,
+                    "all vectors must have the same dimension, found vector with dimension "
+                            + vector.getDataCount());
+        }
+    }
+
+    private static void checkSize(String field, long elements) {
+        if (elements < VectorField.MULTIVECTOR_ELEMENTS_MAX) return;
+        throw invalidShape(
+                field,
+                "Total size of all vectors ("
+                        + elements
+                        + ") must be less than "
+                        + VectorField.MULTIVECTOR_ELEMENTS_MAX);
+    }
+
+    private static HttpRejection invalidShape(String field, String reason) {
+        return QdrantErrors.validation(field + ".?.data", reason);
     }
 
     static Sparse sparse(

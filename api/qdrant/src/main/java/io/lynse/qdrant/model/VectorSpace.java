@@ -65,6 +65,24 @@ public sealed interface VectorSpace {
         }
     }
 
+    /**
+     * A multivector, which is one or more dense vectors. It is always in a named vector field.
+     *
+     * @param size the dimension of each vector
+     */
+    record Multi(String name, String field, int size, Distance distance, Datatype datatype)
+            implements VectorSpace {
+        @Override
+        public boolean higherIsBetter() {
+            return row().higherIsBetter();
+        }
+
+        /** Returns the space of each of the vectors. */
+        public Dense row() {
+            return new Dense(name, field, size, distance, datatype);
+        }
+    }
+
     /** A sparse vector. The engine stores it under the same name. */
     record Sparse(String name, boolean idf) implements VectorSpace {
         @Override

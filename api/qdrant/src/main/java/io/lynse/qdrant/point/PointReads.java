@@ -13,6 +13,7 @@ import io.lynse.model.ValueCount;
 import io.lynse.model.ValueOrder;
 import io.lynse.model.WholeRow;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.page.WholeRowRequest;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.filter.PayloadPath;
@@ -170,18 +171,19 @@ public final class PointReads {
         ScrollResponse.Builder response = ScrollResponse.newBuilder();
         RowId from = start;
         do {
-            int wanted = (int) Math.min(PAGE_ROWS, limit - response.getResultCount());
+            int wanted =
+                    (int)
+                            Math.min(
+                                    projection.pageRows(PAGE_ROWS),
+                                    limit - response.getResultCount());
             try (RequestMemory page = call.memory().sibling()) {
                 // The extra row is the start of the next page.
                 List<WholeRow> rows =
                         backend.filters()
-                                .scan(
+                                .readWholeRows(
                                         schema.name(),
-                                        from,
-                                        where,
-                                        wanted + 1,
-                                        projection.needsFields(),
-                                        projection.needsVectors(),
+                                        projection.request(
+                                                new WholeRowRequest.Scan(from, where, wanted + 1)),
                                         page,
                                         call.reading(),
                                         call.deadline());
@@ -271,16 +273,15 @@ public final class PointReads {
     private Map<RowId, RetrievedPoint> points(
             Schema schema, List<RowId> ids, Projection projection, Call call) {
         var points = new LinkedHashMap<RowId, RetrievedPoint>();
-        for (int start = 0; start < ids.size(); start += PAGE_ROWS) {
-            Ids part = Ids.of(ids.subList(start, Math.min(ids.size(), start + PAGE_ROWS)));
+        int pageRows = projection.pageRows(PAGE_ROWS);
+        for (int start = 0; start < ids.size(); start += pageRows) {
+            Ids part = Ids.of(ids.subList(start, Math.min(ids.size(), start + pageRows)));
             try (RequestMemory page = call.memory().sibling()) {
                 List<WholeRow> rows =
                         backend.filters()
-                                .retrieve(
+                                .readWholeRows(
                                         schema.name(),
-                                        part,
-                                        projection.needsFields(),
-                                        projection.needsVectors(),
+                                        projection.request(new WholeRowRequest.ById(part)),
                                         page,
                                         call.reading(),
                                         call.deadline());

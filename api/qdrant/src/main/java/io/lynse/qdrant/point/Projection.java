@@ -2,9 +2,11 @@ package io.lynse.qdrant.point;
 
 import com.google.protobuf.Message;
 
+import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.field.Fields;
+import io.lynse.model.page.WholeRowRequest;
 import io.lynse.qdrant.model.JsonValues;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.Schema;
@@ -23,9 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The parts of a point that a request asks for with {@code with_payload} and {@code with_vector}.
@@ -34,6 +38,11 @@ public final class Projection {
     // The approximate heap size of a point, and of each value in its payload, as protobuf messages.
     private static final int POINT_BYTES = 320;
     private static final int VALUE_BYTES = 160;
+    // The approximate overhead of each vector of a multivector, as a protobuf message.
+    private static final int MULTIVECTOR_ROW_BYTES = 96;
+
+    /** A multivector can have 4 MiB, so a page that loads multivectors has few rows. */
+    private static final int MULTIVECTOR_PAGE_ROWS = 16;
 
     private final @Nullable PayloadSelection payload;
     private final List<VectorSpace> vectors;
@@ -80,6 +89,24 @@ public final class Projection {
         return withVectors;
     }
 
+    /** Returns a read of the parts that the projection needs. */
+    public WholeRowRequest request(WholeRowRequest.Selection selection) {
+        return new WholeRowRequest(selection, needsFields(), withVectors, multivectorFields());
+    }
+
+    /** Returns how many rows to read at a time, at most {@code rowsMax}. */
+    public int pageRows(int rowsMax) {
+        return multivectorFields().isEmpty() ? rowsMax : Math.min(rowsMax, MULTIVECTOR_PAGE_ROWS);
+    }
+
+    private Set<String> multivectorFields() {
+        var fields = new HashSet<String>();
+        for (VectorSpace space : vectors) {
+            if (space instanceof VectorSpace.Multi multi) fields.add(multi.field());
+        }
+        return fields;
+    }
+
     public Map<String, Value> payload(Fields fields) {
         return payload == null || fields.isEmpty()
                 ? Map.of()
@@ -95,6 +122,9 @@ public final class Projection {
         for (VectorSpace space : vectors) {
             if (space instanceof VectorSpace.Dense dense) {
                 float[] values = dense.field() == null ? row.vector() : named.get(dense.field());
+                if (values != null) found.put(space.name(), output(values));
+            } else if (space instanceof VectorSpace.Multi multi) {
+                Vectors values = row.attachments().multivector(multi.field());
                 if (values != null) found.put(space.name(), output(values));
             } else {
                 SparseVector values = sparse.get(space.name());
@@ -121,7 +151,24 @@ public final class Projection {
 
     /** Estimates the heap that a point needs until its response is sent. */
     public static long heapBytes(Message point, Map<String, Value> payload) {
-        return POINT_BYTES + 2L * point.getSerializedSize() + VALUE_BYTES * count(payload.values());
+        return POINT_BYTES
+                + 2L * point.getSerializedSize()
+                + VALUE_BYTES * count(payload.values())
+                + MULTIVECTOR_ROW_BYTES * multivectorRows(point);
+    }
+
+    private static long multivectorRows(Message point) {
+        VectorsOutput vectors =
+                switch (point) {
+                    case RetrievedPoint retrieved -> retrieved.getVectors();
+                    case Points.ScoredPoint scored -> scored.getVectors();
+                    default -> VectorsOutput.getDefaultInstance();
+                };
+        long rows = vectors.getVector().getMultiDense().getVectorsCount();
+        for (VectorOutput each : vectors.getVectors().getVectorsMap().values()) {
+            rows += each.getMultiDense().getVectorsCount();
+        }
+        return rows;
     }
 
     private static long count(Collection<Value> values) {
@@ -135,9 +182,19 @@ public final class Projection {
     }
 
     private static VectorOutput output(float[] values) {
+        return VectorOutput.newBuilder().setDense(dense(values)).build();
+    }
+
+    private static VectorOutput output(Vectors values) {
+        Points.MultiDenseVector.Builder multi = Points.MultiDenseVector.newBuilder();
+        for (int row = 0; row < values.count(); row++) multi.addVectors(dense(values.row(row)));
+        return VectorOutput.newBuilder().setMultiDense(multi).build();
+    }
+
+    private static DenseVector dense(float[] values) {
         DenseVector.Builder dense = DenseVector.newBuilder();
         for (float value : values) dense.addData(value);
-        return VectorOutput.newBuilder().setDense(dense).build();
+        return dense.build();
     }
 
     private static VectorOutput output(SparseVector values) {

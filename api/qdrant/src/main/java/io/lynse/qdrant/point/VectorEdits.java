@@ -45,6 +45,11 @@ final class VectorEdits {
         VectorSpace space = schema.vector(name);
         switch (VectorData.of(field, vector, space)) {
             case VectorData.Sparse(SparseVector values) -> sparse.put(name, values);
+            case VectorData.Multi(Vectors values) -> {
+                String target = ((VectorSpace.Multi) space).field();
+                named.put(
+                        target, new VectorChanges.Named(target, values, ElementType.FLOAT32, true));
+            }
             case VectorData.Dense(float[] values) -> {
                 String target = ((VectorSpace.Dense) space).field();
                 if (target == null) {
@@ -91,12 +96,13 @@ final class VectorEdits {
         var fields = new ArrayList<String>();
         var sparseNames = new ArrayList<String>();
         for (String name : new LinkedHashSet<>(names)) {
-            if (!(schema.vector(name) instanceof VectorSpace.Dense dense)) {
-                sparseNames.add(name);
-            } else if (dense.field() == null) {
-                removeMain = true;
-            } else {
-                fields.add(dense.field());
+            switch (schema.vector(name)) {
+                case VectorSpace.Sparse _ -> sparseNames.add(name);
+                case VectorSpace.Multi multi -> fields.add(multi.field());
+                case VectorSpace.Dense dense -> {
+                    if (dense.field() == null) removeMain = true;
+                    else fields.add(dense.field());
+                }
             }
         }
         return new VectorChanges(null, List.of(), fields, null, removeMain, Map.of(), sparseNames);

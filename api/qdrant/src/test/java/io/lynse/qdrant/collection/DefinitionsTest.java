@@ -72,7 +72,7 @@ class DefinitionsTest {
                     vectors_config{params{size:16385 distance:Dot}} | 400 | does not support vectors with more than
                     vectors_config{params{size:65537 distance:Dot}} | 422 | vectors.size
                     vectors_config{params{size:1}} | 400 | vectors.distance
-                    vectors_config{params{size:1 distance:Dot multivector_config{}}} | 400 | does not support multivectors
+                    vectors_config{params{size:1 distance:Dot multivector_config{comparator:7}}} | 400 | multivector_config.comparator
                     vectors_config{params{size:1 distance:Dot memory:Pinned}} | 422 | vectors.memory
                     vectors_config{params_map{map{key:'a' value{size:1 distance:Dot hnsw_config{ef_construct:3}}}}} | 422 | vectors.a.hnsw_config.ef_construct
                     vectors_config{params_map{map{key:'a' value{size:1 distance:Dot}}}} sparse_vectors_config{map{key:'a' value{}}} | 400 | duplicate found with 'a'

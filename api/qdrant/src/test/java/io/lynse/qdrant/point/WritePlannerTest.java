@@ -109,7 +109,7 @@ class WritePlannerTest {
                     upsert{points{id{num:1} vectors{vector{dense{}}}}} | 422 | points[0].vector
                     upsert{points{id{num:1} vectors{vector{dense{data:[1,nan]}}}}} | 400 | finite
                     upsert{points{id{num:1} vectors{vector{sparse{}}}}} | 400 | sparse and regular
-                    upsert{points{id{num:1} vectors{vector{multi_dense{}}}}} | 400 | does not support multivectors
+                    upsert{points{id{num:1} vectors{vector{multi_dense{}}}}} | 422 | multi vector must not be empty
                     upsert{points{id{num:1} vectors{vectors{vectors{key:'x' value{sparse{}}}}}}} | 400 | Not existing vector name error: x
                     upsert{points{id{num:1} vectors{vectors{vectors{key:'x' value{sparse{indices:1}}}}}}} | 422 | points[0].vector.?.values
                     upsert{points{id{num:1} vectors{vectors{vectors{key:'s' value{sparse{indices:[1,1] values:[1,1]}}}}}}} | 422 | points[0].vector.?.indices

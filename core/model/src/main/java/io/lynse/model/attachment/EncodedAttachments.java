@@ -1,5 +1,6 @@
 package io.lynse.model.attachment;
 
+import io.lynse.model.Checksums;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 
@@ -8,30 +9,40 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
  * The attachments of one row in their stored form: a sequence of entries. The marker of a row
  * without a main vector comes first. The unnamed sparse vector and the named dense vectors follow,
- * and then the named sparse vectors, each group in the unsigned byte order of the names. A row
- * without attachments has no bytes. Numbers are little-endian.
+ * then the named sparse vectors, the headers of multivectors and their contents. Each group is in
+ * the unsigned byte order of the names. A row without attachments has no bytes. Numbers are
+ * little-endian.
  *
  * <pre>
  * byte size
  *    0    1  type: 0 for the unnamed sparse vector, 1 for float32, 2 for float16, 3 for the marker,
- *            4 for a named sparse vector
+ *            4 for a named sparse vector, 5 for the header of a multivector, 6 for its content
  *    1    2  n, the length of the name; 0 for types 0 and 3
  *    3    4  p, the length of the payload; 0 for the marker
  *    7    n  field name, UTF-8
  *  7+n    p  payload: the components of a dense vector; or all indices (uint32, ascending) and
- *            then all values (float32) of a sparse vector
+ *            then all values (float32) of a sparse vector; or the length and the CRC32C (uint32
+ *            each) of a multivector's content; or that content (see {@link MultivectorCodec})
  * </pre>
  *
  * Equal attachments have equal bytes, whatever the order in which they were added. A reader skips
  * entries by their lengths, so it decodes only the attachment that it needs.
+ *
+ * <p>The content of a multivector can be a thousand times larger than the rest of its row, so a
+ * value has only the contents that were requested. A segment stores each field's contents in a
+ * separate column, and the hash of a row covers them through their headers.
  */
 public final class EncodedAttachments {
 
@@ -42,6 +53,9 @@ public final class EncodedAttachments {
     private static final byte FLOAT16 = 2;
     private static final byte NO_MAIN = 3;
     private static final byte NAMED_SPARSE = 4;
+    private static final byte MULTIVECTOR = 5;
+    private static final byte CONTENT = 6;
+    private static final int MULTIVECTOR_PAYLOAD_BYTES = 2 * Integer.BYTES;
     private static final int ABSENT = -1;
     private static final int HEADER_BYTES = 7;
     private static final int NAME_BYTES_MAX = 0xFFFF;
@@ -148,11 +162,132 @@ public final class EncodedAttachments {
         return entry != ABSENT && isDense(entry) ? vector(entry) : null;
     }
 
-    /** Decodes all attachments. */
+    /** Returns whether the row has a vector or a multivector in a named field. */
+    public boolean hasNamed(String field) {
+        return named(field) != null || hasMultivector(field);
+    }
+
+    /** Returns whether the row has a multivector in a field, also if its content is not loaded. */
+    public boolean hasMultivector(String field) {
+        return !isEmpty() && find(MULTIVECTOR, utf8(field)) != ABSENT;
+    }
+
+    /** Returns the fields in which the row has a multivector. */
+    public List<String> multivectorFields() {
+        int entry = seek(MULTIVECTOR, NO_NAME);
+        if (entry == offset + length) return List.of();
+        var fields = new ArrayList<String>();
+        for (; entry < offset + length && bytes[entry] == MULTIVECTOR; entry = next(entry)) {
+            fields.add(name(entry));
+        }
+        return fields;
+    }
+
+    /**
+     * Returns the multivector of a field, or null if the row has none. The result shares this
+     * value's bytes.
+     *
+     * @throws IllegalStateException if its content is not loaded
+     */
+    public @Nullable Vectors multivector(String field) {
+        ByteBuffer content = content(field);
+        return content == null ? null : MultivectorCodec.decode(content);
+    }
+
+    /** Like {@link #multivector}, but returns the stored form. */
+    public @Nullable ByteBuffer content(String field) {
+        if (!hasMultivector(field)) return null;
+        int entry = find(CONTENT, utf8(field));
+        if (entry == ABSENT) {
+            throw new IllegalStateException(
+                    "the multivector of field '" + field + "' is not loaded");
+        }
+        return payload(entry);
+    }
+
+    /** Returns the loaded contents of multivectors by field, in a new map. */
+    public Map<String, ByteBuffer> contents() {
+        var contents = new HashMap<String, ByteBuffer>();
+        for (int entry = seek(CONTENT, NO_NAME); entry < offset + length; entry = next(entry)) {
+            contents.put(name(entry), payload(entry));
+        }
+        return contents;
+    }
+
+    /** Returns the length that this value has if the contents of all multivectors are loaded. */
+    public long completeLength() {
+        long total = 0;
+        for (int entry = offset; entry < offset + length; entry = next(entry)) {
+            if (bytes[entry] != CONTENT) total += next(entry) - entry;
+            if (bytes[entry] == MULTIVECTOR)
+                total += HEADER_BYTES + nameLength(entry) + payload(entry).getInt();
+        }
+        return total;
+    }
+
+    /** Returns a view without the contents of multivectors. Their headers remain. */
+    public EncodedAttachments withoutContents() {
+        int end = seek(CONTENT, NO_NAME);
+        return end == offset + length ? this : trusted(bytes, offset, end - offset);
+    }
+
+    /**
+     * Returns a copy that has exactly the given contents of multivectors. A content without a
+     * header is ignored.
+     *
+     * @throws IllegalArgumentException if a content does not match its header
+     */
+    public EncodedAttachments withContents(Map<String, ByteBuffer> contents) {
+        EncodedAttachments base = withoutContents();
+        List<String> fields = multivectorFields().stream().filter(contents::containsKey).toList();
+        if (fields.isEmpty()) return base.copy();
+        long size = base.length;
+        for (String field : fields) {
+            size +=
+                    HEADER_BYTES
+                            + utf8(field).length
+                            + Objects.requireNonNull(contents.get(field)).remaining();
+        }
+        ByteBuffer result = allocate(Math.toIntExact(size)).put(bytes, offset, base.length);
+        for (String field : fields) {
+            byte[] name = utf8(field);
+            ByteBuffer content = Objects.requireNonNull(contents.get(field)).slice();
+            if (!payload(find(MULTIVECTOR, name)).equals(multivectorPayload(content))) {
+                throw new IllegalArgumentException(
+                        "the multivector of field '" + field + "' does not match its checksum");
+            }
+            putEntry(result, CONTENT, name, content);
+        }
+        return trusted(result.array(), 0, result.position());
+    }
+
+    /**
+     * Returns a copy with the header of a multivector, and without any contents. Add them with
+     * {@link #withContents}.
+     *
+     * @param field a name that passes {@link #isStorableName}
+     */
+    public EncodedAttachments withMultivectorHeader(String field, ByteBuffer content) {
+        requireStorable(field);
+        return withoutContents().with(MULTIVECTOR, utf8(field), multivectorPayload(content));
+    }
+
+    private static ByteBuffer multivectorPayload(ByteBuffer content) {
+        return allocate(MULTIVECTOR_PAYLOAD_BYTES)
+                .putInt(content.remaining())
+                .putInt(Checksums.crc32c(content, content.position(), content.remaining()))
+                .flip();
+    }
+
+    /** Decodes all attachments. The contents of all multivectors must be loaded. */
     public RowAttachments decode() {
-        return isEmpty()
-                ? RowAttachments.NONE
-                : new RowAttachments(sparse(), namedVectors(), lacksMain(), namedSparse());
+        if (isEmpty()) return RowAttachments.NONE;
+        var multivectors = new TreeMap<String, Vectors>();
+        for (String field : multivectorFields()) {
+            multivectors.put(field, Objects.requireNonNull(multivector(field)));
+        }
+        return new RowAttachments(
+                sparse(), namedVectors(), lacksMain(), namedSparse(), multivectors);
     }
 
     /** Returns the attachments with or without the marker of a row that has no main vector. */
@@ -203,8 +338,11 @@ public final class EncodedAttachments {
         return with(type, utf8(field), payload);
     }
 
-    /** Returns a copy without the vector of a named field. */
+    /** Returns a copy without the vector or the multivector of a named field. */
     public EncodedAttachments withoutNamed(String field) {
+        if (hasMultivector(field)) {
+            return with(CONTENT, utf8(field), null).with(MULTIVECTOR, utf8(field), null);
+        }
         return named(field) == null ? this : with(FLOAT32, utf8(field), null);
     }
 
@@ -228,6 +366,13 @@ public final class EncodedAttachments {
         return HEADER_BYTES + utf8(field).length + (long) dimension * stored.bytes();
     }
 
+    /** Returns the size of the header and the content of a multivector. */
+    public static long multivectorBytes(String field, Vectors vectors, ElementType stored) {
+        return 2L * (HEADER_BYTES + utf8(field).length)
+                + MULTIVECTOR_PAYLOAD_BYTES
+                + MultivectorCodec.encodedBytes(vectors, stored);
+    }
+
     /** Returns an upper bound for the number of bytes that a batch adds to its rows. */
     public static long addedBytes(AttachmentBatch batch, ElementType stored) {
         long headers = (long) batch.ids().size() * HEADER_BYTES;
@@ -245,13 +390,17 @@ public final class EncodedAttachments {
 
     private static ByteBuffer encode(float[] vector, ElementType type) {
         ByteBuffer encoded = allocate(vector.length * type.bytes());
+        putElements(encoded, vector, type);
+        return encoded.flip();
+    }
+
+    static void putElements(ByteBuffer out, float[] vector, ElementType type) {
         for (float component : vector) {
             switch (type) {
-                case FLOAT32 -> encoded.putFloat(component);
-                case FLOAT16 -> encoded.putShort(Float.floatToFloat16(component));
+                case FLOAT32 -> out.putFloat(component);
+                case FLOAT16 -> out.putShort(Float.floatToFloat16(component));
             }
         }
-        return encoded.flip();
     }
 
     private static ByteBuffer encode(SparseVector vector) {
@@ -275,12 +424,14 @@ public final class EncodedAttachments {
         int entryBytes = payload == null ? 0 : HEADER_BYTES + name.length + payload.remaining();
         ByteBuffer result = allocate(Math.addExact(length - (to - from), entryBytes));
         result.put(bytes, offset, from - offset);
-        if (payload != null) {
-            result.put(type).putShort((short) name.length).putInt(payload.remaining());
-            result.put(name).put(payload);
-        }
+        if (payload != null) putEntry(result, type, name, payload);
         result.put(bytes, to, offset + length - to);
         return trusted(result.array(), 0, result.position());
+    }
+
+    private static void putEntry(ByteBuffer out, byte type, byte[] name, ByteBuffer payload) {
+        out.put(type).putShort((short) name.length).putInt(payload.remaining());
+        out.put(name).put(payload);
     }
 
     /** Returns the position of the entry with a name in the group of a type, or {@link #ABSENT}. */
@@ -309,6 +460,8 @@ public final class EncodedAttachments {
         return switch (type) {
             case NO_MAIN -> 0;
             case NAMED_SPARSE -> 2;
+            case MULTIVECTOR -> 3;
+            case CONTENT -> 4;
             default -> 1;
         };
     }

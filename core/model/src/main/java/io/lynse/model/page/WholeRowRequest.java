@@ -8,12 +8,30 @@ import io.lynse.model.RowId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
+
 /**
  * A read of live rows.
  *
  * @param withVectors whether to return the main vector and the attachments
+ * @param multivectors the fields whose multivectors are loaded with the attachments
  */
-public record WholeRowRequest(Selection selection, boolean withFields, boolean withVectors) {
+public record WholeRowRequest(
+        Selection selection, boolean withFields, boolean withVectors, Set<String> multivectors) {
+
+    public WholeRowRequest {
+        multivectors = Set.copyOf(multivectors);
+    }
+
+    /** Creates a read that loads no multivectors. */
+    public WholeRowRequest(Selection selection, boolean withFields, boolean withVectors) {
+        this(selection, withFields, withVectors, Set.of());
+    }
+
+    /** Returns a read of the same parts of other rows. */
+    public WholeRowRequest withSelection(Selection other) {
+        return new WholeRowRequest(other, withFields, withVectors, multivectors);
+    }
 
     /** The rows to read. */
     public sealed interface Selection {}

@@ -35,7 +35,8 @@ import java.util.function.Function;
  * <pre>
  * byte size
  *    0    8  "LYNSECAT"
- *    8    4  format version: 5 if it has retention rules or saved objects,
+ *    8    4  format version: 6 if an entry of format level 7 was applied,
+ *            else 5 if it has retention rules or saved objects,
  *            else 4 if row changes were used, else 3 if attachments were
  *            used, else 2 if the reserved collection exists, else 1
  *   12    4  CRC32C of the remaining bytes
@@ -81,6 +82,8 @@ public final class CatalogFile {
     // A build without retention rules would delete the streams that a rule keeps longer.
     // A build without saved objects would not recognize their collection.
     private static final int VERSION_WITH_LOG_LIFECYCLE = 5;
+    // A build without multivectors would drop them from every row that it rewrites.
+    private static final int VERSION_WITH_SCORERS = 6;
     private static final int HEADER_BYTES = 16;
 
     private final Path file;
@@ -172,14 +175,14 @@ public final class CatalogFile {
         ByteBuffer header =
                 ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
-        if (version < VERSION || version > VERSION_WITH_LOG_LIFECYCLE) {
+        if (version < VERSION || version > VERSION_WITH_SCORERS) {
             throw new StorageOpenException(
                     "the catalog "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports version "
-                            + VERSION_WITH_LOG_LIFECYCLE
+                            + VERSION_WITH_SCORERS
                             + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
@@ -212,6 +215,7 @@ public final class CatalogFile {
 
     /** Returns the oldest version that can represent the content. */
     private static int versionOf(CatalogState state) {
+        if (state.getUsesScorers()) return VERSION_WITH_SCORERS;
         if (state.getLogSettings().getRulesCount() > 0) return VERSION_WITH_LOG_LIFECYCLE;
         if (hasSavedObjects(state)) return VERSION_WITH_LOG_LIFECYCLE;
         if (state.getUsesRowChanges() || hasAliasesOrProperties(state))

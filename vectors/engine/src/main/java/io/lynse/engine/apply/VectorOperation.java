@@ -9,6 +9,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.RowBatch;
@@ -137,6 +138,20 @@ public sealed interface VectorOperation extends Operation {
     /** Returns the entry that {@link EntryDecoder} decoded. */
     static VectorOperation of(Operation operation) {
         return (VectorOperation) operation;
+    }
+
+    /**
+     * Returns the {@link FormatLevel} that the operation's contents need, or {@link
+     * FormatLevel#VECTORS} if the entry type alone determines the level.
+     */
+    default int formatLevel() {
+        return switch (this) {
+            case ChangeRows rows -> rows.change().formatLevel();
+            case DeleteMatching delete -> delete.where().formatLevel();
+            case DefineCollection define -> VectorField.formatLevel(define.vectorFields());
+            case DefineVectorField define -> define.field().formatLevel();
+            default -> FormatLevel.VECTORS;
+        };
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class CatalogCodec {
         out.setNextCollectionId(catalog.nextId()).addAllDatabases(catalog.databases());
         out.setUsesAttachments(catalog.usesAttachments());
         out.setUsesRowChanges(catalog.usesRowChanges());
+        out.setUsesScorers(catalog.usesScorers());
         for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
             out.addSkippedCollectionIds(
@@ -92,6 +93,7 @@ public final class CatalogCodec {
                         state.getNextCollectionId(),
                         skipped);
         if (savedObjectsAfter != null) image = image.withSavedObjectsAfter(savedObjectsAfter);
+        if (state.getUsesScorers()) return image.withScorersUsed();
         if (state.getUsesRowChanges()) return image.withRowChangesUsed();
         return state.getUsesAttachments() ? image.withAttachmentsUsed() : image;
     }

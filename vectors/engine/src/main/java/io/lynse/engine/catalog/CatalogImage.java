@@ -255,6 +255,18 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return withLevel(FormatLevel.ROW_CHANGES);
     }
 
+    /** Returns whether an entry that needs {@code FormatLevel.SCORERS} was ever applied. */
+    boolean usesScorers() {
+        return formatLevel >= FormatLevel.SCORERS;
+    }
+
+    /**
+     * Returns an image whose file is refused by a release without that level. This is permanent.
+     */
+    public CatalogImage withScorersUsed() {
+        return withLevel(FormatLevel.SCORERS);
+    }
+
     private CatalogImage withLevel(int level) {
         return formatLevel >= level
                 ? this

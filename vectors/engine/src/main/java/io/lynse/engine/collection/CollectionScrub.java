@@ -71,7 +71,10 @@ final class CollectionScrub {
                             Math.min(ROWS_PER_STEP, segment.size() - row) * rowBytes)) {
                 return false;
             }
-            if (segment.isStored(row)) rows.verifiedVector(row);
+            if (!segment.isStored(row)) continue;
+            rows.verifiedVector(row);
+            if (rows.attachments(row).multivectorFields().isEmpty()) continue;
+            if (!rateLimiter.acquire(rows.copyAttachments(row, _ -> true).length())) return false;
         }
         return true;
     }

@@ -237,7 +237,8 @@ public final class Memtable {
      * Adds a new live version to the slot.
      *
      * @param fields the row's fields as an LDBF1 object
-     * @param attached the row's attachments, whose bytes must not change afterwards
+     * @param attached the row's attachments with the contents of all multivectors. Their bytes must
+     *     not change afterwards.
      */
     public void write(
             int slot,

@@ -21,6 +21,9 @@ public final class MemtableFlush {
 
     private static final int BUFFER_CHECK_ROWS = 256;
 
+    /** The buffer is also checked after every row with attachments of this size. */
+    private static final int BUFFER_CHECK_ATTACHMENT_BYTES = 16 << 10;
+
     /** A smaller buffer is not worth a segment. */
     private static final long EARLY_FLUSH_BYTES_MIN = 1 << 20;
 
@@ -40,7 +43,10 @@ public final class MemtableFlush {
         try {
             for (int slot = 0; slot < memtable.slots(); slot++) {
                 write(writer, memtable, slot, document);
-                if (slot % BUFFER_CHECK_ROWS != BUFFER_CHECK_ROWS - 1) continue;
+                boolean isLarge =
+                        memtable.attachments(memtable.currentVersion(slot)).length()
+                                >= BUFFER_CHECK_ATTACHMENT_BYTES;
+                if (!isLarge && slot % BUFFER_CHECK_ROWS != BUFFER_CHECK_ROWS - 1) continue;
                 long bytes = writer.ramBytesUsed();
                 BUFFERS.add(bytes - chargedBytes);
                 chargedBytes = bytes;

@@ -8,6 +8,7 @@ import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The rows of one memtable as seen by a view. Row numbers are vector numbers. */
@@ -128,6 +129,15 @@ public final class MemtableView implements ViewPart {
 
         @Override
         public EncodedAttachments attachments(int row) {
+            return completeAttachments(row).withoutContents();
+        }
+
+        @Override
+        public @Nullable ByteBuffer multivectorContent(int row, String field) {
+            return completeAttachments(row).content(field);
+        }
+
+        private EncodedAttachments completeAttachments(int row) {
             return memtable.attachments(memtable.currentVersion(memtable.owner(row)));
         }
 

@@ -14,7 +14,10 @@ import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Reads individual rows of one segment. Ascending document order is fastest, because Lucene's doc
@@ -31,6 +34,7 @@ final class SegmentRows implements PartRows {
     private @Nullable NumericDocValues hashes;
     private @Nullable FloatVectorValues vectors;
     private final LuceneSegment segment;
+    private final Map<String, BinaryDocValues> multivectors = new HashMap<>();
 
     SegmentRows(LuceneSegment segment) {
         this.segment = segment;
@@ -58,6 +62,19 @@ final class SegmentRows implements PartRows {
         if (attachments == null || !attachments.advanceExact(doc)) return EncodedAttachments.NONE;
         BytesRef value = attachments.binaryValue();
         return EncodedAttachments.trusted(value.bytes, value.offset, value.length);
+    }
+
+    @Override
+    public @Nullable ByteBuffer multivectorContent(int doc, String field) throws IOException {
+        BinaryDocValues column = multivectors.get(field);
+        if (column == null || column.docID() > doc) {
+            column = reader.getBinaryDocValues(RowDocument.multivectorColumn(field));
+            if (column == null) return null;
+            multivectors.put(field, column);
+        }
+        if (!column.advanceExact(doc)) return null;
+        BytesRef value = column.binaryValue();
+        return ByteBuffer.wrap(value.bytes, value.offset, value.length);
     }
 
     @Override

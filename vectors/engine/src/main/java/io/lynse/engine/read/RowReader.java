@@ -15,7 +15,6 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
-import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
@@ -164,11 +163,12 @@ public final class RowReader {
             throws IOException {
         var attachments = new ArrayList<RowAttachments>(chosen.size());
         for (StoredRow row : chosen) {
-            EncodedAttachments encoded = rows[row.part()].attachments(row.row());
+            PartRows part = rows[row.part()];
+            long bytes = part.attachments(row.row()).completeLength();
             // Decoding widens float16 components, and each row has a map.
-            if (!encoded.isEmpty()) memory.countHeap(ROW_BYTES + 2L * encoded.length());
-            pacer.read(encoded.length());
-            attachments.add(encoded.decode());
+            if (bytes > 0) memory.countHeap(ROW_BYTES + 2 * bytes);
+            pacer.read(bytes);
+            attachments.add(part.copyAttachments(row.row(), _ -> true).decode());
         }
         return attachments;
     }

@@ -79,7 +79,7 @@ public final class WholeRowReader {
         if (request.withVectors()) {
             // The verification also covers the attachments of a row without a main vector.
             vector = rows.verifiedVector(row).clone();
-            attachments = rows.attachments(row).copy();
+            attachments = rows.copyAttachments(row, request.multivectors()::contains);
         }
         var whole = new WholeRow(id, fields, attachments.lacksMain() ? null : vector, attachments);
         memory.countHeap(whole.heapBytes());

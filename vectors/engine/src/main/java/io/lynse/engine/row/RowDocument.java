@@ -15,6 +15,9 @@ import org.apache.lucene.index.Term;
 import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.util.BytesRef;
 
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
 /**
  * Builds the Lucene document for a row. One instance is reused for many rows, because Lucene copies
  * the values, and allocating new field objects would cost more than indexing them. Not thread-safe.
@@ -22,7 +25,8 @@ import org.apache.lucene.util.BytesRef;
  * <p>A document has these fields: the {@link RowKey} as a term and a doc value, the row's fields
  * (LDBF1) as a binary doc value, the order stamp and {@link RowHash} as numeric doc values, and the
  * vector. Rows that have or had a tombstone also have {@link #DELETED}, and rows with a sparse or
- * named vector have {@link #ATTACHMENTS}.
+ * named vector have {@link #ATTACHMENTS}. The content of a multivector is in the {@link
+ * #multivectorColumn} of its field.
  */
 public final class RowDocument {
 
@@ -40,7 +44,10 @@ public final class RowDocument {
      */
     public static final String DELETED = "deleted";
 
-    /** The row's {@link EncodedAttachments} as a binary doc value. Absent if the row has none. */
+    /**
+     * The row's {@link EncodedAttachments} as a binary doc value, without the contents of
+     * multivectors. Absent if the row has none.
+     */
     public static final String ATTACHMENTS = "attachments";
 
     /**
@@ -133,13 +140,25 @@ public final class RowDocument {
         hash.setLongValue(RowHash.withAttachments(hash.numericValue().longValue(), attachments));
         var document = new Document();
         plain.forEach(document::add);
+        EncodedAttachments small = attachments.withoutContents();
         document.add(
                 new BinaryDocValuesField(
-                        ATTACHMENTS,
-                        new BytesRef(
-                                attachments.array(), attachments.offset(), attachments.length())));
+                        ATTACHMENTS, new BytesRef(small.array(), small.offset(), small.length())));
+        for (String field : attachments.multivectorFields()) {
+            ByteBuffer content = Objects.requireNonNull(attachments.content(field));
+            document.add(
+                    new BinaryDocValuesField(
+                            multivectorColumn(field),
+                            new BytesRef(
+                                    content.array(), content.position(), content.remaining())));
+        }
         if (attachments.lacksMain()) document.add(new NumericDocValuesField(NO_VECTOR, 1L));
         return document;
+    }
+
+    /** Returns the name of the binary doc value that has the multivectors of a field. */
+    public static String multivectorColumn(String field) {
+        return "multivector." + field;
     }
 
     public static Term term(BytesRef key) {

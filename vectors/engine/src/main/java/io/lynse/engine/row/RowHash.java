@@ -33,7 +33,9 @@ public final class RowHash {
      */
     public static long withAttachments(long row, EncodedAttachments attachments) {
         if (attachments.isEmpty()) return row;
-        var encoded = new BytesRef(attachments.array(), attachments.offset(), attachments.length());
+        // The header of a multivector has the checksum of its content.
+        EncodedAttachments hashed = attachments.withoutContents();
+        var encoded = new BytesRef(hashed.array(), hashed.offset(), hashed.length());
         return mix(row, bytes(encoded));
     }
 
