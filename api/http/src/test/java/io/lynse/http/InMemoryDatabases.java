@@ -47,6 +47,7 @@ import io.lynse.model.index.IndexParameters;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.page.WholeRowRequest;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.text.TextQuery;
 
@@ -597,25 +598,9 @@ public final class InMemoryDatabases
     }
 
     @Override
-    public List<WholeRow> retrieve(
+    public List<WholeRow> readWholeRows(
             CollectionName name,
-            Ids ids,
-            boolean withFields,
-            boolean withVectors,
-            RequestMemory memory,
-            ReadContext reading,
-            Deadline deadline) {
-        throw new LynseException(new LynseError.Unsupported("whole rows in memory"));
-    }
-
-    @Override
-    public List<WholeRow> scan(
-            CollectionName name,
-            @Nullable RowId from,
-            @Nullable Condition where,
-            int limit,
-            boolean withFields,
-            boolean withVectors,
+            WholeRowRequest request,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {

@@ -164,6 +164,20 @@ public final class EntryWire {
                 .build();
     }
 
+    /** Returns the type of the entry that creates a field. */
+    public static EntryType defineVectorFieldType(VectorField field) {
+        return field.formatLevel() < FormatLevel.SCORERS
+                ? EntryType.DEFINE_VECTOR_FIELD
+                : EntryType.DEFINE_VECTOR_FIELD_V2;
+    }
+
+    /** Returns the type of the entry that creates a collection together with its fields. */
+    public static EntryType defineCollectionType(List<VectorField> fields) {
+        return VectorField.formatLevel(fields) < FormatLevel.SCORERS
+                ? EntryType.DEFINE_COLLECTION
+                : EntryType.DEFINE_COLLECTION_V2;
+    }
+
     /**
      * Returns the entry that creates a field.
      *
@@ -186,6 +200,7 @@ public final class EntryWire {
                 .setElementType(Wire.elementType(field.elementType()))
                 .setIndexMode(field.indexMode().text())
                 .setIndexParameters(IndexWire.message(field.parameters()))
+                .setMultivector(field.multivector())
                 .build();
     }
 
@@ -208,7 +223,8 @@ public final class EntryWire {
                 field.getDimension(),
                 Wire.elementType(field.getElementType()),
                 mode,
-                IndexWire.parameters(mode, field.getIndexParameters()));
+                IndexWire.parameters(mode, field.getIndexParameters()),
+                field.getMultivector());
     }
 
     /** Returns the {@code WRITE_BLOB} entry, without copying the content. */

@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
@@ -37,7 +38,8 @@ import java.util.HashMap;
 import java.util.List;
 
 /**
- * Builds and parses the log entries {@code PUT_ROWS}, {@code PATCH_ROWS} and {@code CHANGE_ROWS}.
+ * Builds and parses the log entries {@code PUT_ROWS}, {@code PATCH_ROWS} and {@code CHANGE_ROWS},
+ * and their V2 types.
  */
 public final class RowChangeWire {
 
@@ -57,9 +59,10 @@ public final class RowChangeWire {
 
     /** Returns the type of the entry for a change. */
     public static EntryType type(RowChange change) {
+        boolean v2 = change.formatLevel() >= FormatLevel.SCORERS;
         return switch (change) {
-            case RowChange.Replace _ -> EntryType.PUT_ROWS;
-            case RowChange.Patch _ -> EntryType.PATCH_ROWS;
+            case RowChange.Replace _ -> v2 ? EntryType.PUT_ROWS_V2 : EntryType.PUT_ROWS;
+            case RowChange.Patch _ -> v2 ? EntryType.PATCH_ROWS_V2 : EntryType.PATCH_ROWS;
             case RowChange.Sequence _ -> EntryType.CHANGE_ROWS;
         };
     }
@@ -253,11 +256,14 @@ public final class RowChangeWire {
         var out = RowVectorChanges.newBuilder();
         if (changes.main() != null) out.setMain(dense(changes.main()));
         for (VectorChanges.Named named : changes.set()) {
-            out.addAttachments(
+            var change =
                     AttachmentChange.newBuilder()
                             .setField(named.field())
-                            .setElementType(Wire.elementType(named.stored()))
-                            .setDense(dense(named.vector())));
+                            .setElementType(Wire.elementType(named.stored()));
+            out.addAttachments(
+                    named.multivector()
+                            ? change.setMultivector(AttachedVectorWire.multivector(named.vector()))
+                            : change.setDense(dense(named.vector())));
         }
         for (String field : changes.remove()) {
             out.addAttachments(AttachmentChange.newBuilder().setField(field).setRemove(true));
@@ -288,6 +294,13 @@ public final class RowChangeWire {
                                         each.getField(),
                                         dense(each.getDense()),
                                         Wire.elementType(each.getElementType())));
+                case MULTIVECTOR ->
+                        set.add(
+                                new VectorChanges.Named(
+                                        each.getField(),
+                                        AttachedVectorWire.multivector(each.getMultivector()),
+                                        Wire.elementType(each.getElementType()),
+                                        true));
                 case REMOVE -> remove.add(each.getField());
                 case SPARSE -> {
                     if (!each.getField().isEmpty() || sparse != null) {

@@ -193,7 +193,9 @@ public final class CollectionService {
                         definition);
         if (error.isPresent()) throw new LynseException(error.get());
         requireCurrentMetadata(deadline);
-        requirePropertySupport(deadline);
+        gate.requireEverywhere(
+                VectorField.formatLevel(definition.vectorFields()),
+                deadline.atMost(PROPOSAL_TIMEOUT));
         LeaderCommands.Result result =
                 propose(new Command.DefineCollection(name, definition), deadline);
         CollectionImage declared =
@@ -360,10 +362,7 @@ public final class CollectionService {
     public void createVectorField(
             CollectionImage collection, VectorField field, Deadline deadline) {
         defineVectorField(
-                collection,
-                field.name(),
-                new Command.CreateVectorField(collection.id(), field),
-                deadline);
+                collection, field, new Command.CreateVectorField(collection.id(), field), deadline);
     }
 
     public void setVectorFieldIndex(
@@ -373,10 +372,10 @@ public final class CollectionService {
             IndexParameters parameters,
             Deadline deadline) {
         // Check first, so that a mistyped name does not raise the format level.
-        catalog.requireVectorField(collection, field);
+        VectorField existing = catalog.requireVectorField(collection, field).requireIndexable();
         defineVectorField(
                 collection,
-                field,
+                existing,
                 new Command.SetVectorFieldIndex(collection.id(), field, mode, parameters),
                 deadline);
         if (mode.usesCodes()) {
@@ -387,15 +386,15 @@ public final class CollectionService {
     }
 
     private void defineVectorField(
-            CollectionImage collection, String field, Command command, Deadline deadline) {
+            CollectionImage collection, VectorField field, Command command, Deadline deadline) {
         List<ShardGroupId> targets = collection.table().groups();
         gate.requireForCommands(
-                FormatLevel.ATTACHMENTS, Set.copyOf(targets), deadline.atMost(PROPOSAL_TIMEOUT));
+                field.formatLevel(), Set.copyOf(targets), deadline.atMost(PROPOSAL_TIMEOUT));
         LeaderCommands.Result result = propose(command, deadline);
         VectorField committed =
                 result.image()
                         .collection(collection.id())
-                        .flatMap(changed -> changed.vectorField(field))
+                        .flatMap(changed -> changed.vectorField(field.name()))
                         .orElseThrow(
                                 () ->
                                         new LynseException(

@@ -102,7 +102,8 @@ record ClusterVectorFields(
                         case AttachmentBatch.Named named ->
                                 writes.attachNamed(
                                         collection,
-                                        catalog.requireVectorField(collection, named.field()),
+                                        catalog.requireVectorField(collection, named.field())
+                                                .requireAttachable(),
                                         named,
                                         key,
                                         requireRows,
@@ -127,7 +128,8 @@ record ClusterVectorFields(
                         collection ->
                                 searches.searchVectorField(
                                         collection,
-                                        catalog.requireVectorField(collection, field),
+                                        catalog.requireVectorField(collection, field)
+                                                .requireSearchableByVector(),
                                         query,
                                         memory,
                                         reading,

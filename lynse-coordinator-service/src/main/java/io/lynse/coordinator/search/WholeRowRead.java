@@ -87,7 +87,7 @@ record WholeRowRead(
                             ReadService.FILTERED_TIMEOUTS;
                     default -> ReadService.SCAN_TIMEOUTS;
                 };
-        var part = new WholeRowRequest(selection, request.withFields(), request.withVectors());
+        WholeRowRequest part = request.withSelection(selection);
         // Hold the memory, because in-flight reads can outlive an abandoned request.
         return memory.whileRetained(
                 () ->

@@ -49,14 +49,10 @@ public final class RowChangeService {
         List<RowPartition.Part> parts = RowPartition.of(collection, change.ids());
         Set<ShardGroupId> groups =
                 parts.stream().map(RowPartition.Part::group).collect(Collectors.toSet());
-        if (change instanceof RowChange.Sequence) {
-            gate.requireForEntries(FormatLevel.SCORERS, groups, deadline);
-        }
+        gate.requireForEntries(change.formatLevel(), groups, deadline);
         if (extendsRows(change)) {
             // An older coordinator would omit these parts of a row from its snapshots.
             gate.requireForCommands(FormatLevel.ROW_CHANGES, groups, deadline);
-        } else {
-            gate.requireForEntries(FormatLevel.ROW_CHANGES, groups, deadline);
         }
         memory.countHeap(RowChangePreparation.entryHeapBytes(change));
         if (change instanceof RowChange.Replace replace) {

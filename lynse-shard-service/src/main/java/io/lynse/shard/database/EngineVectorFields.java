@@ -76,7 +76,7 @@ final class EngineVectorFields implements VectorFieldOperations {
         CollectionId collection = catalog.collectionId(name);
         define(
                 collection,
-                definition(collection, field).withIndex(mode, parameters),
+                definition(collection, field).requireIndexable().withIndex(mode, parameters),
                 true,
                 deadline);
         if (mode.usesCodes()
@@ -93,7 +93,7 @@ final class EngineVectorFields implements VectorFieldOperations {
     private void define(
             CollectionId collection, VectorField field, boolean replaceIndex, Deadline deadline) {
         entries.apply(
-                EntryType.DEFINE_VECTOR_FIELD,
+                EntryWire.defineVectorFieldType(field),
                 EntryWire.defineVectorField(
                         collection, field, replaceIndex, StandaloneEntries.randomRequestId()),
                 deadline);
@@ -128,7 +128,7 @@ final class EngineVectorFields implements VectorFieldOperations {
      */
     private BulkMessage namedEntry(
             CollectionId collection, AttachmentBatch.Named batch, RequestId request) {
-        VectorField field = definition(collection, batch.field());
+        VectorField field = definition(collection, batch.field()).requireAttachable();
         if (batch.ids().size() > 0) {
             requireDimension(field, "vectors", batch.vectors().dimension());
             // A retry changes nothing, so it cannot exceed a limit.
@@ -155,7 +155,7 @@ final class EngineVectorFields implements VectorFieldOperations {
             Deadline deadline) {
         membership.checkDirectRead(reading);
         CollectionId collection = catalog.collectionId(name);
-        VectorField definition = definition(collection, field);
+        VectorField definition = definition(collection, field).requireSearchableByVector();
         requireDimension(definition, "vector", query.vector().length);
         var withMetric = new Query(query.vector(), query.options().withMetric(definition.metric()));
         return new SearchOperations.SearchResult(

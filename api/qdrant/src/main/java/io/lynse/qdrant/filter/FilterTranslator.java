@@ -238,6 +238,8 @@ public final class FilterTranslator {
                     dense.field() == null
                             ? FilterTerm.call(TypedOperator.HAS_VECTOR)
                             : FilterTerm.call(TypedOperator.HAS_VECTOR, Operand.of(dense.field()));
+            case VectorSpace.Multi multi ->
+                    FilterTerm.call(TypedOperator.HAS_VECTOR, Operand.of(multi.field()));
             case VectorSpace.Sparse sparse ->
                     FilterTerm.call(TypedOperator.HAS_SPARSE, Operand.of(sparse.name()));
         };

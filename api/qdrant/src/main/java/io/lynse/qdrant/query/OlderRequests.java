@@ -1,6 +1,7 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.qdrant.model.QdrantErrors;
+import io.lynse.qdrant.model.VectorData;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.Points.ContextExamplePair;
@@ -220,7 +221,9 @@ final class OlderRequests {
             case IMAGE -> input.setImage(vector.getImage()).build();
             case OBJECT -> input.setObject(vector.getObject()).build();
             case VECTOR_NOT_SET -> {
-                if (vector.hasVectorsCount()) throw QdrantErrors.unsupported("multivectors");
+                if (vector.hasVectorsCount()) {
+                    yield input.setMultiDense(VectorData.unflatten("vector", vector)).build();
+                }
                 yield input(vector.getDataList(), vector.hasIndices() ? vector.getIndices() : null);
             }
         };

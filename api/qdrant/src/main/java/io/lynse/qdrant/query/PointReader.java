@@ -9,6 +9,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
 import io.lynse.model.field.Fields;
+import io.lynse.model.page.WholeRowRequest;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.PointIds;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads the points of one collection in pages, so that only one page is in memory at a time. The
@@ -81,7 +83,26 @@ record PointReader(Backend backend, Schema schema, Call call) {
             boolean withFields,
             boolean withVectors,
             BiConsumer<Hit, WholeRow> visitor) {
-        int pageRows = withVectors ? vectorPageRows() : PAGE_ROWS_MAX;
+        retrieve(
+                hits,
+                withVectors ? vectorPageRows() : PAGE_ROWS_MAX,
+                ids -> new WholeRowRequest(ids, withFields, withVectors),
+                visitor);
+    }
+
+    /**
+     * Like the other overload, with the parts that a projection needs, which include multivectors.
+     */
+    void retrieve(List<Hit> hits, Projection projection, BiConsumer<Hit, WholeRow> visitor) {
+        int pageRows = projection.needsVectors() ? vectorPageRows() : PAGE_ROWS_MAX;
+        retrieve(hits, projection.pageRows(pageRows), projection::request, visitor);
+    }
+
+    private void retrieve(
+            List<Hit> hits,
+            int pageRows,
+            Function<WholeRowRequest.ById, WholeRowRequest> request,
+            BiConsumer<Hit, WholeRow> visitor) {
         for (int start = 0; start < hits.size(); start += pageRows) {
             List<Hit> page = hits.subList(start, Math.min(hits.size(), start + pageRows));
             Ids ids = Ids.of(page.stream().map(Hit::id).distinct().toList());
@@ -89,11 +110,9 @@ record PointReader(Backend backend, Schema schema, Call call) {
                 Map<RowId, WholeRow> rows = HashMap.newHashMap(ids.size());
                 for (WholeRow row :
                         backend.filters()
-                                .retrieve(
+                                .readWholeRows(
                                         schema.name(),
-                                        ids,
-                                        withFields,
-                                        withVectors,
+                                        request.apply(new WholeRowRequest.ById(ids)),
                                         memory,
                                         call.reading(),
                                         call.deadline())) {
@@ -126,8 +145,7 @@ record PointReader(Backend backend, Schema schema, Call call) {
         if (projection.needsVectors()) {
             retrieve(
                     hits,
-                    projection.needsFields(),
-                    true,
+                    projection,
                     (hit, row) ->
                             points.add(
                                     scoredPoint(

@@ -265,8 +265,7 @@ public final class Queries {
         new PointReader(backend, schema, call)
                 .retrieve(
                         wanted,
-                        projection.needsFields(),
-                        projection.needsVectors(),
+                        projection,
                         (_, row) -> {
                             RetrievedPoint point = projection.point(row);
                             call.memory()

@@ -1,5 +1,6 @@
 package io.lynse.qdrant.query;
 
+import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.index.Metric;
@@ -22,6 +23,7 @@ final class Scorers {
         String field =
                 switch (space) {
                     case VectorSpace.Dense dense -> dense.field();
+                    case VectorSpace.Multi multi -> multi.field();
                     case VectorSpace.Sparse sparse -> sparse.name();
                 };
         return new VectorScorer(
@@ -31,6 +33,7 @@ final class Scorers {
     static QueryVector toQuery(VectorData vector) {
         return switch (vector) {
             case VectorData.Dense(float[] values) -> new QueryVector.Dense(values);
+            case VectorData.Multi(Vectors values) -> new QueryVector.Multi(values);
             case VectorData.Sparse(SparseVector values) -> new QueryVector.Sparse(values);
         };
     }
@@ -39,6 +42,8 @@ final class Scorers {
         return switch (space) {
             case VectorSpace.Dense dense ->
                     new VectorData.Dense(new float[Math.max(1, dense.size())]);
+            case VectorSpace.Multi multi ->
+                    new VectorData.Multi(Vectors.of(new float[multi.size()]));
             case VectorSpace.Sparse _ -> new VectorData.Sparse(SparseVector.EMPTY);
         };
     }
@@ -46,6 +51,7 @@ final class Scorers {
     static Metric metric(VectorSpace space) {
         return switch (space) {
             case VectorSpace.Sparse _ -> Metric.IP;
+            case VectorSpace.Multi multi -> metric(multi.row());
             case VectorSpace.Dense dense ->
                     switch (dense.distance()) {
                         case Cosine -> Metric.COSINE;
@@ -83,6 +89,10 @@ final class Scorers {
                 float[] values =
                         field == null ? row.vector() : row.attachments().namedVectors().get(field);
                 yield values == null ? null : new VectorData.Dense(values);
+            }
+            case VectorSpace.Multi multi -> {
+                Vectors values = row.attachments().multivector(multi.field());
+                yield values == null ? null : new VectorData.Multi(values);
             }
             case VectorSpace.Sparse sparse -> {
                 SparseVector values = row.attachments().namedSparse(sparse.name());

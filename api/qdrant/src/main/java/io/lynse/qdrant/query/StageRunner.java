@@ -20,6 +20,7 @@ import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
+import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
@@ -199,6 +200,7 @@ final class StageRunner {
                                     dense,
                                     new Query(
                                             ((VectorData.Dense) query.vector()).values(), options));
+                    case VectorSpace.Multi _ -> throw QdrantErrors.unsupported("multivectors");
                     case VectorSpace.Sparse(String name, boolean idf) ->
                             backend.vectorFields()
                                     .searchSparse(

@@ -44,6 +44,17 @@ public sealed interface RowChange {
         return insertedDimension() == 0 ? Ids.NONE : ids();
     }
 
+    /** Returns the {@link FormatLevel} that a member needs to apply the change. */
+    default int formatLevel() {
+        if (this instanceof Sequence
+                || RowChangePreparation.vectorChanges(this).stream()
+                        .anyMatch(VectorChanges::setsMultivector)) {
+            return FormatLevel.SCORERS;
+        }
+        Condition where = where();
+        return Math.max(FormatLevel.ROW_CHANGES, where == null ? 0 : where.formatLevel());
+    }
+
     /**
      * Writes complete rows. A row inherits no fields or attachments from its previous version.
      *

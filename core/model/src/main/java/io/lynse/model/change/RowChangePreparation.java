@@ -140,6 +140,13 @@ public final class RowChangePreparation {
     }
 
     private static VectorChanges.Named bind(VectorChanges.Named named, VectorField field) {
+        if (named.multivector() && !field.multivector()) {
+            throw invalid(
+                    "attachments",
+                    "vector field '"
+                            + field.name()
+                            + "' has one vector per row, but got a multivector");
+        }
         if (named.vector().dimension() != field.dimension()) {
             throw invalid(
                     "attachments",
@@ -147,7 +154,8 @@ public final class RowChangePreparation {
                             .formatted(
                                     field.name(), field.dimension(), named.vector().dimension()));
         }
-        return new VectorChanges.Named(field.name(), named.vector(), field.elementType());
+        return new VectorChanges.Named(
+                field.name(), named.vector(), field.elementType(), field.multivector());
     }
 
     private static LynseException invalid(String field, String reason) {

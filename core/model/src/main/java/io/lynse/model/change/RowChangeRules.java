@@ -86,6 +86,7 @@ public final class RowChangeRules {
             for (String field : each.remove()) checkName(field, seen);
             for (VectorChanges.Named named : each.set()) {
                 checkName(named.field(), seen);
+                if (named.multivector()) checkMultivectorSize(named, row);
                 checkVector(named.vector(), named.stored(), row);
             }
             checkSparseCount(Math.max(each.setSparse().size(), each.removeSparse().size()));
@@ -116,6 +117,20 @@ public final class RowChangeRules {
                             + NAMED_SPARSE_MAX
                             + " named sparse vectors, got "
                             + count);
+        }
+    }
+
+    private static void checkMultivectorSize(VectorChanges.Named named, int row) {
+        long elements = (long) named.vector().count() * named.vector().dimension();
+        if (elements == 0 || elements >= VectorField.MULTIVECTOR_ELEMENTS_MAX) {
+            throw invalid(
+                    "attachments",
+                    "the multivector of row %d in field '%s' must have 1 to %d elements, got %d"
+                            .formatted(
+                                    row,
+                                    named.field(),
+                                    VectorField.MULTIVECTOR_ELEMENTS_MAX - 1,
+                                    elements));
         }
     }
 

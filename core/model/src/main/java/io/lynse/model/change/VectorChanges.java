@@ -3,10 +3,12 @@ package io.lynse.model.change;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.MultivectorCodec;
 import io.lynse.model.attachment.SparseVector;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,14 +41,20 @@ public record VectorChanges(
     public static final VectorChanges NONE = new VectorChanges(null, List.of(), List.of(), null);
 
     /**
-     * A vector of a named field. The sender must check it against the field's definition.
+     * A vector or a multivector of a named field. The sender must check it against the field's
+     * definition.
      *
-     * @param vector a matrix of one row
+     * @param vector a matrix of one row, or of any number of rows for a multivector
      * @param stored the element type of the field
      */
-    public record Named(String field, Vectors vector, ElementType stored) {
+    public record Named(String field, Vectors vector, ElementType stored, boolean multivector) {
         public Named {
-            requireOneRow(vector);
+            if (!multivector) requireOneRow(vector);
+        }
+
+        /** Creates a single vector. */
+        public Named(String field, Vectors vector, ElementType stored) {
+            this(field, vector, stored, false);
         }
     }
 
@@ -81,17 +89,44 @@ public record VectorChanges(
         return new VectorChanges(vector, set, remove, sparse, false, setSparse, removeSparse);
     }
 
-    /** Returns a row's attachments after these changes. The result may be the argument itself. */
+    /**
+     * Returns a row's attachments after these changes. The result may be the argument itself.
+     *
+     * @param before attachments with the contents of the multivectors that the row {@linkplain
+     *     #keeps keeps}
+     */
     public EncodedAttachments applyTo(EncodedAttachments before) {
-        EncodedAttachments after = before;
+        // The contents are large, so they are copied only once, at the end.
+        Map<String, ByteBuffer> contents = before.contents();
+        EncodedAttachments after = before.withoutContents();
         for (String field : remove) after = after.withoutNamed(field);
-        for (Named named : set) after = after.withNamed(named.field, named.vector, 0, named.stored);
+        for (Named named : set) {
+            if (named.multivector) {
+                ByteBuffer content = MultivectorCodec.encode(named.vector, named.stored);
+                contents.put(named.field, content);
+                after = after.withMultivectorHeader(named.field, content);
+            } else {
+                after = after.withNamed(named.field, named.vector, 0, named.stored);
+            }
+        }
         for (String name : removeSparse) after = after.withoutNamedSparse(name);
         for (Map.Entry<String, SparseVector> each : setSparse.entrySet()) {
             after = after.withNamedSparse(each.getKey(), each.getValue());
         }
         if (removeMain || main != null) after = after.withLacksMain(removeMain);
-        return sparse == null ? after : after.withSparse(sparse);
+        if (sparse != null) after = after.withSparse(sparse);
+        return contents.isEmpty() ? after : after.withContents(contents);
+    }
+
+    /** Returns whether the changes neither replace nor remove the multivector of a field. */
+    public boolean keeps(String field) {
+        return !remove.contains(field)
+                && set.stream().noneMatch(named -> named.multivector && named.field.equals(field));
+    }
+
+    /** Returns whether the changes set a multivector. */
+    public boolean setsMultivector() {
+        return set.stream().anyMatch(Named::multivector);
     }
 
     /** Returns an upper bound for the number of bytes that are added to a row's attachments. */
@@ -99,8 +134,11 @@ public record VectorChanges(
         long bytes = sparse == null ? 0 : EncodedAttachments.sparseBytes(sparse);
         for (Named named : set) {
             bytes +=
-                    EncodedAttachments.namedBytes(
-                            named.field, named.vector.dimension(), named.stored);
+                    named.multivector
+                            ? EncodedAttachments.multivectorBytes(
+                                    named.field, named.vector, named.stored)
+                            : EncodedAttachments.namedBytes(
+                                    named.field, named.vector.dimension(), named.stored);
         }
         for (Map.Entry<String, SparseVector> each : setSparse.entrySet()) {
             bytes += EncodedAttachments.namedSparseBytes(each.getKey(), each.getValue());

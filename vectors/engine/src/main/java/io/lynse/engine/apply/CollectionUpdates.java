@@ -14,6 +14,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.attachment.VectorField;
@@ -91,6 +92,7 @@ public final class CollectionUpdates {
         if (entry instanceof VectorOperation.AttachmentLevel)
             catalog = catalog.withAttachmentsUsed();
         if (entry instanceof VectorOperation.ChangeRows) catalog = catalog.withRowChangesUsed();
+        if (entry.formatLevel() >= FormatLevel.SCORERS) catalog = catalog.withScorersUsed();
         try {
             return switch (entry) {
                 case VectorOperation.WriteRows(var id, var batch, var clock) ->

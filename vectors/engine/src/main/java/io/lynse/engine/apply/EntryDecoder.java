@@ -132,7 +132,7 @@ public final class EntryDecoder {
                         new VectorOperation.DropCollection(visibleId(drop.getCollectionId())),
                         drop.getWriteId());
             }
-            case DEFINE_COLLECTION -> {
+            case DEFINE_COLLECTION, DEFINE_COLLECTION_V2 -> {
                 var define = parse(DefineCollection.parser(), payload);
                 CollectionDefinition definition = DefinitionWire.definition(define);
                 yield DecodedEntry.anonymous(
@@ -194,7 +194,8 @@ public final class EntryDecoder {
             case ATTACH_VECTORS -> AttachmentEntries.attachVectors(payload);
             case DELETE_MATCHING, DELETE_MATCHING_TYPED, DELETE_MATCHING_V2 ->
                     AttachmentEntries.deleteMatching(type, payload);
-            case DEFINE_VECTOR_FIELD -> AttachmentEntries.defineVectorField(payload);
+            case DEFINE_VECTOR_FIELD, DEFINE_VECTOR_FIELD_V2 ->
+                    AttachmentEntries.defineVectorField(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
             case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);
             case CHANGE_SAVED_OBJECT -> {
@@ -202,8 +203,8 @@ public final class EntryDecoder {
                 yield withWriteId(
                         new VectorOperation.ChangeSavedObject(entry.change()), entry.writeId());
             }
-            case PUT_ROWS -> changeRows(RowChangeWire.parsePut(payload));
-            case PATCH_ROWS -> changeRows(RowChangeWire.parsePatch(payload));
+            case PUT_ROWS, PUT_ROWS_V2 -> changeRows(RowChangeWire.parsePut(payload));
+            case PATCH_ROWS, PATCH_ROWS_V2 -> changeRows(RowChangeWire.parsePatch(payload));
             case CHANGE_ROWS -> changeRows(RowChangeWire.parseSequence(payload));
             case APPEND_EVENTS,
                     DELETE_EVENTS,

@@ -159,7 +159,7 @@ final class RowChangePlan {
                 copiedBytes += editor.apply(patch.fields(), live.fields()).length;
                 if (!patch.vectors().isEmpty())
                     RowChangeRules.checkSparseCount(patch.vectors().get(row), live.attachments());
-                copiedBytes += live.attachments().length();
+                copiedBytes += live.attachments().completeLength();
             }
             return new RowChangePlan(change, selected.stream().toArray(), copiedBytes, Map.of());
         }
@@ -185,7 +185,8 @@ final class RowChangePlan {
                 byte[] fields = kept == null ? Fields.EMPTY.encoded() : kept.fields();
                 EncodedAttachments attached =
                         kept == null ? EncodedAttachments.NONE : kept.attachments();
-                copiedBytes += editor.apply(net.fields(), fields).length + attached.length();
+                copiedBytes +=
+                        editor.apply(net.fields(), fields).length + attached.completeLength();
                 if (net.vectors().stream().anyMatch(each -> !each.setSparse().isEmpty())) {
                     EncodedAttachments _ = net.applyTo(attached);
                 }

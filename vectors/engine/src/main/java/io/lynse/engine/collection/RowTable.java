@@ -262,7 +262,7 @@ final class RowTable {
                                 + named.field()
                                 + "'");
             }
-            copiedBytes += attached.length() + found.fields().length;
+            copiedBytes += attached.completeLength() + found.fields().length;
         }
         return copiedBytes;
     }
@@ -295,7 +295,7 @@ final class RowTable {
         RowLocation below = existingBelow(ids, row);
         // The copy gets a new hash, so corruption that is not detected here would become permanent.
         float[] vector = below.verifiedVector();
-        EncodedAttachments attached = changed(below.attachments(), batch, stored, row);
+        EncodedAttachments attached = changed(below.copyAttachments(_ -> true), batch, stored, row);
         boolean tombstoned;
         if (slot == MemtableSnapshot.ABSENT) {
             LowerVersion lower = Objects.requireNonNull(findBelow(ids, row));
@@ -323,7 +323,7 @@ final class RowTable {
         long bytes = 0;
         for (int row = 0; row < ids.size(); row++) {
             RowLocation found = locate(ids, row);
-            if (found != null) bytes += found.attachments().length();
+            if (found != null) bytes += found.attachments().completeLength();
         }
         return bytes;
     }
@@ -428,7 +428,7 @@ final class RowTable {
             float[] stored = before.verifiedVector(); // see patchRow
             if (vector == null) vector = stored;
             fields = before.fields();
-            attached = before.attachments().copy();
+            attached = before.copyAttachments(_ -> true);
         }
         if (vector == null || vector.length != dimension) {
             throw new IllegalStateException("vector dimension does not match the collection");
@@ -456,7 +456,7 @@ final class RowTable {
             throw new IllegalStateException("vector dimension does not match the collection");
         }
         byte[] fields = FieldChange.apply(patch.fields(), before.fields());
-        EncodedAttachments attached = changes.applyTo(before.attachments().copy());
+        EncodedAttachments attached = changes.applyTo(before.copyAttachments(changes::keeps));
         mayHoldAttachments |= !attached.isEmpty();
         int slot = active.find(ids, row);
         if (slot == MemtableSnapshot.ABSENT) {
@@ -542,7 +542,8 @@ final class RowTable {
         RowLocation found = locate(ids, row);
         if (found == null || found.attachments().isEmpty()) return EncodedAttachments.NONE;
         found.verifiedVector(); // The copy gets a new hash, which would hide any corruption.
-        return found.attachments().copy().withLacksMain(false); // The write sets a main vector.
+        // The write sets a main vector.
+        return found.copyAttachments(_ -> true).withLacksMain(false);
     }
 
     /** Opens a memtable slot that overrides an existing row. The row keeps its order stamp. */

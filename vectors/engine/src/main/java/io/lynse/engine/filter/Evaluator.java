@@ -163,7 +163,7 @@ record Evaluator(
             }
             case Expression.HasDigest(Set<Object> digests) -> digests.contains(digest.getAsLong());
             case Expression.HasVector(String field) ->
-                    field == null ? !attachments.lacksMain() : attachments.named(field) != null;
+                    field == null ? !attachments.lacksMain() : attachments.hasNamed(field);
             case Expression.HasSparse(String name) ->
                     name == null ? attachments.hasSparse() : attachments.hasNamedSparse(name);
             case AtLeast(long count, List<Expression> conditions) -> {
