@@ -30,7 +30,7 @@ RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work
 # Removes the parts of libraries that no service loads: ICU's locale data, the OpenSSL of Ratis's own gRPC transport,
 # and the compression libraries for macOS.
 RUN java -cp '/work/layers/application/lib/*' io.lynse.aot.JarTrimmer /work/layers/dependencies/lib \
-      'com/ibm/icu/impl/data/icudata/(brkitr|coll|curr|lang|rbnf|region|translit|unit|zone)/.*' \
+      'com/ibm/icu/impl/data/icudata/(coll|curr|lang|rbnf|region|translit|unit|zone)/.*' \
       'META-INF/native/.*ratis_thirdparty_netty_tcnative_.*' \
       'aircompressor/macos-.*'
 # The shard image also runs `bench engine`. The benchmark jar is small, because it uses the service's libraries.

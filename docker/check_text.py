@@ -28,6 +28,12 @@ def main(base: str) -> None:
         found = check_sample.post(base, "/bm25_search", **NAMES, text=query, k=len(ids))["items"]["ids"]
         if found != [row]:
             raise SystemExit(f"a search for {query!r} found the rows {found}, expected {[row]}")
+    # A match also needs ICU's dictionaries.
+    for row, word in [(4, "仓库"), (5, "ฉัน")]:
+        where = f"text_match('text', 'all', '{word}', 'tokenizer=multilingual')"
+        found = check_sample.post(base, "/search", **NAMES, vector=[1], k=len(ids), where=where)["items"]["ids"]
+        if found != [row]:
+            raise SystemExit(f"a match for {word!r} found the rows {found}, expected {[row]}")
     print(f"text search found all {len(ids)} rows")
 
 

@@ -1,5 +1,6 @@
 package io.lynse.qdrant.collection;
 
+import io.lynse.analysis.Analysis;
 import io.lynse.backend.Backend;
 import io.lynse.http.route.RouteContext;
 import io.lynse.model.Condition;
@@ -7,6 +8,7 @@ import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
 import io.lynse.qdrant.filter.PayloadPath;
+import io.lynse.qdrant.filter.TextIndexes;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;
 import io.lynse.qdrant.model.QdrantErrors;
@@ -25,7 +27,7 @@ import java.util.Map;
 
 /**
  * Records the payload indexes that clients declare. The engine indexes fields by itself, so a
- * declaration builds nothing. It gives the type for {@code order_by}, and the tokenizer for text.
+ * declaration builds nothing. It gives the type for {@code order_by}, and the analysis of text.
  */
 public final class PayloadIndexes {
     private final Backend backend;
@@ -84,6 +86,7 @@ public final class PayloadIndexes {
                 };
         if (type == null)
             return PayloadSchemaInfo.newBuilder().setDataType(declaredType(request)).build();
+        Analysis _ = TextIndexes.analysis(params.getTextIndexParams());
         IntegerIndexParams integer = params.getIntegerIndexParams();
         if (integer.hasLookup()
                 && integer.hasRange()

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Converts between protobuf values and the Java objects of {@link Fields}: null, Boolean, Long,
@@ -44,6 +45,9 @@ public final class JsonValues {
                 for (Object element : elements) list.addValues(toValue(element));
                 yield Value.newBuilder().setListValue(list).build();
             }
+            // The parser takes numbers in the options of a document for a vector.
+            case float[] numbers ->
+                    toValue(IntStream.range(0, numbers.length).mapToObj(i -> numbers[i]).toList());
             case Map<?, ?> object ->
                     Value.newBuilder()
                             .setStructValue(Struct.newBuilder().putAllFields(toValues(object)))

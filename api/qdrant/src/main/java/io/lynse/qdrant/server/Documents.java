@@ -24,6 +24,7 @@ import io.qdrant.client.grpc.JsonWithInt;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.Points.DenseVector;
 import io.qdrant.client.grpc.Points.Document;
+import io.qdrant.client.grpc.Points.SparseVector;
 import io.qdrant.client.grpc.Points.VectorInput;
 
 import org.jspecify.annotations.Nullable;
@@ -31,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Replaces the {@code Document} inputs of a request with dense vectors. */
+/** Replaces the {@code Document} inputs of a request with vectors. */
 final class Documents {
 
     private final CatalogOperations catalog;
@@ -57,9 +59,25 @@ final class Documents {
      * @param recordModel executes a request of {@link EmbeddingModels} on the leader
      */
     Message embed(Message request, Purpose purpose, Call call, Consumer<Message> recordModel) {
+        var bm25 = new Bm25Documents(purpose, call);
+        var needsEndpoint = new AtomicBoolean();
+        Message encoded =
+                replace(
+                        request,
+                        document -> {
+                            if (Bm25Documents.accepts(document)) return bm25.encode(document);
+                            needsEndpoint.set(true);
+                            return document;
+                        });
+        return needsEndpoint.get() ? embedDense(encoded, purpose, call, recordModel) : encoded;
+    }
+
+    private Message embedDense(
+            Message request, Purpose purpose, Call call, Consumer<Message> recordModel) {
         if (textVectors.embedder().equals(Embedder.OFF))
             throw QdrantErrors.unsupported(
-                    "server-side inference without LYNSE_EMBEDDINGS_URL; send vectors");
+                    "server-side inference without LYNSE_EMBEDDINGS_URL; send vectors, or documents"
+                            + " for Qdrant/bm25");
         String model = textVectors.embedder().model();
         var texts = new ArrayList<String>();
         Message _ =
@@ -148,28 +166,32 @@ final class Documents {
         return vector.build();
     }
 
-    /** Visits the documents at any depth, always in the same order. */
-    private static Message replace(Message message, Function<Document, DenseVector> embedding) {
+    /**
+     * Visits the documents at any depth, always in the same order.
+     *
+     * @param embedding returns a dense vector, a sparse vector, or the document to keep it
+     */
+    private static Message replace(Message message, Function<Document, Message> embedding) {
         return switch (message) {
-            case Points.Vector vector ->
-                    vector.hasDocument()
-                            ? vector.toBuilder()
-                                    .setDense(embedding.apply(vector.getDocument()))
-                                    .build()
-                            : vector;
-            case VectorInput input ->
-                    input.hasDocument()
-                            ? input.toBuilder()
-                                    .setDense(embedding.apply(input.getDocument()))
-                                    .build()
-                            : input;
+            case Points.Vector vector when vector.hasDocument() ->
+                    switch (embedding.apply(vector.getDocument())) {
+                        case DenseVector dense -> vector.toBuilder().setDense(dense).build();
+                        case SparseVector sparse -> vector.toBuilder().setSparse(sparse).build();
+                        default -> vector;
+                    };
+            case VectorInput input when input.hasDocument() ->
+                    switch (embedding.apply(input.getDocument())) {
+                        case DenseVector dense -> input.toBuilder().setDense(dense).build();
+                        case SparseVector sparse -> input.toBuilder().setSparse(sparse).build();
+                        default -> input;
+                    };
+            case Points.Vector _, VectorInput _ -> message;
             case JsonWithInt.Value payload -> payload;
             default -> replaceInFields(message, embedding);
         };
     }
 
-    private static Message replaceInFields(
-            Message message, Function<Document, DenseVector> embedding) {
+    private static Message replaceInFields(Message message, Function<Document, Message> embedding) {
         Message.Builder copy = message.toBuilder();
         message.getAllFields()
                 .forEach(

@@ -139,8 +139,8 @@ final class ArchitectureRules {
                         onlyEdgesUseSpring(),
                         "FeatureWithSpring"),
                 new ArchitectureRule(
-                        "only the engine uses Lucene",
-                        onlyIn("org.apache.lucene..", "engine", "bench.baseline"),
+                        "only the engine and text analysis use Lucene",
+                        onlyIn("org.apache.lucene..", "engine", "analysis", "bench.baseline"),
                         "ShardWithLucene"),
                 new ArchitectureRule(
                         "only routing uses the bucket hash library",

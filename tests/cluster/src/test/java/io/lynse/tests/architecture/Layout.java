@@ -46,7 +46,8 @@ record Layout(String root) {
                     Map.entry("files", Set.of()),
                     Map.entry("metadata", Set.of()),
                     Map.entry("storage", Set.of()),
-                    Map.entry("engine", Set.of("storage")),
+                    Map.entry("analysis", Set.of()),
+                    Map.entry("engine", Set.of("storage", "analysis")),
                     Map.entry("events", Set.of()),
                     Map.entry("query", Set.of("events")),
                     Map.entry("objectstore", Set.of()),
@@ -153,7 +154,9 @@ record Layout(String root) {
                                     "http",
                                     "shippers",
                                     "shard")),
-                    Map.entry("qdrant", Set.of("config", "tls", "backend", "embeddings", "http")),
+                    Map.entry(
+                            "qdrant",
+                            Set.of("analysis", "config", "tls", "backend", "embeddings", "http")),
                     Map.entry("cli", Set.of("events")));
 
     static Set<String> allowedDependencies(String module) {

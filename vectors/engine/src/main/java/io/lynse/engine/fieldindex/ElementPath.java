@@ -57,7 +57,7 @@ public record ElementPath(String root, List<Segment> steps) {
         return length;
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return (steps.size() + 1L) * BYTES_PER_STEP + (long) length() * Character.BYTES;
     }
 

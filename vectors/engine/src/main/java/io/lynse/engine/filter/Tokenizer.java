@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * @param splitsAtWhitespace whether only whitespace separates tokens. Otherwise every character
  *     other than a letter or a number does.
  */
-record Tokenizer(boolean splitsAtWhitespace, boolean lowercases) {
+record Tokenizer(boolean splitsAtWhitespace, boolean lowercases) implements TermSplitter {
 
     private static final int STEPS_PER_CHARACTER = 4;
     private static final int NEXT_LINE = 0x85;
@@ -25,8 +25,8 @@ record Tokenizer(boolean splitsAtWhitespace, boolean lowercases) {
         return tokens;
     }
 
-    /** Tests the tokens in order, until one passes. A list of all tokens could be very large. */
-    boolean anyToken(String text, IntConsumer cost, Predicate<String> test) {
+    @Override
+    public boolean anyToken(String text, IntConsumer cost, Predicate<String> test) {
         int start = 0;
         for (int at = 0; at <= text.length(); ) {
             cost.accept(STEPS_PER_CHARACTER);

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 /** The most recently used indexes that searches have derived from one memtable. Thread-safe. */
 public final class MemtableIndexes {
 
-    private static final int INDEXES_MAX = 4;
+    private static final int INDEXES_MAX = 8;
 
     /** An index that reserves its own memory. */
     public interface Index {

@@ -24,6 +24,14 @@ public final class PostingScorer {
      */
     public record Term(int number, double weight, double scoreMax) {}
 
+    /** Receives the scored rows. */
+    public interface Ranking {
+        void offer(int row, float score) throws IOException;
+
+        /** Returns the score below which a row cannot enter the result. It never decreases. */
+        float scoreMin();
+    }
+
     /** Computes the score of one posting. */
     public interface Formula {
         double score(double weight, int row, float value);
@@ -62,7 +70,7 @@ public final class PostingScorer {
     /**
      * Offers rows to the ranking in ascending order. Pruning works best if heavy terms come first.
      */
-    public void score(InvertedIndex index, List<Term> terms, Formula formula, PartRanking ranking)
+    public void score(InvertedIndex index, List<Term> terms, Formula formula, Ranking ranking)
             throws IOException {
         new Traversal(index, terms, formula, ranking).run();
     }
@@ -70,7 +78,7 @@ public final class PostingScorer {
     private final class Traversal {
         private final InvertedIndex index;
         private final Formula formula;
-        private final PartRanking ranking;
+        private final Ranking ranking;
         private final int[] positions;
         private final int[] ends;
         private final double[] weights;
@@ -80,7 +88,7 @@ public final class PostingScorer {
         private int essential;
         private double cutoff;
 
-        Traversal(InvertedIndex index, List<Term> terms, Formula formula, PartRanking ranking) {
+        Traversal(InvertedIndex index, List<Term> terms, Formula formula, Ranking ranking) {
             this.index = index;
             this.formula = formula;
             this.ranking = ranking;

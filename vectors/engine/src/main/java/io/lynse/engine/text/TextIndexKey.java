@@ -1,11 +1,10 @@
 package io.lynse.engine.text;
 
 import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.InvertedIndexBuilder;
+import io.lynse.engine.postings.RangeIndexKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.text.Language;
@@ -20,7 +19,7 @@ import java.util.List;
  *
  * @param fields the field names, or empty for all fields
  */
-record TextIndexKey(List<String> fields, Language language) implements SegmentIndexKey<TextIndex> {
+record TextIndexKey(List<String> fields, Language language) implements RangeIndexKey<TextIndex> {
     static final int FIELDS_MAX = 256;
     private static final int NAME_CHARS_MAX = 16_384;
 
@@ -42,12 +41,7 @@ record TextIndexKey(List<String> fields, Language language) implements SegmentIn
     }
 
     @Override
-    public TextIndex build(SegmentView segment, BuildMemory memory) throws IOException {
-        return build(segment, 0, segment.size(), memory);
-    }
-
-    /** Indexes the rows from {@code from} up to {@code to}, including those that are not live. */
-    TextIndex build(ViewPart part, int from, int to, BuildMemory memory) throws IOException {
+    public TextIndex build(ViewPart part, int from, int to, BuildMemory memory) throws IOException {
         var builder = InvertedIndexBuilder.ofAllTerms(from, memory);
         var analyzer = new FieldAnalyzer(fields, language);
         PartRows rows = part.rows();

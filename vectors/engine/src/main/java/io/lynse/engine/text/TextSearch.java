@@ -7,10 +7,11 @@ import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.InvertedIndexBuilder;
-import io.lynse.engine.postings.PartRanking;
+import io.lynse.engine.postings.MemtableTextIndex;
 import io.lynse.engine.postings.PostingScorer;
 import io.lynse.engine.postings.TermDictionary;
 import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.search.PartRanking;
 import io.lynse.engine.search.RankedRows;
 import io.lynse.engine.text.QueryTerms.QueryTerm;
 import io.lynse.memory.RequestMemory;
@@ -157,9 +158,7 @@ final class TextSearch {
                 yield index == null ? List.of() : List.of(index);
             }
             case MemtableView memtable ->
-                    memtable.indexes()
-                            .get(key, MemtableTextIndex.class, () -> new MemtableTextIndex(key))
-                            .cover(memtable, timer);
+                    MemtableTextIndex.of(memtable, key).cover(memtable, timer);
         };
     }
 

@@ -14,6 +14,7 @@ import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.MemtableTextIndex;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.sparse.SparseSearcher;
 import io.lynse.engine.text.NaiveCorpus.Document;
@@ -167,7 +168,7 @@ class InvertedSearchPropertyTest {
     @Test
     void memtableRowsAreNotIndexedAgainForEachSearch() throws IOException {
         open(1);
-        var index = new MemtableTextIndex(new TextIndexKey(List.of(), Language.NONE));
+        var index = new MemtableTextIndex<>(new TextIndexKey(List.of(), Language.NONE));
         upsert(LongStream.range(0, 500).toArray());
         TextIndex first = cover(index).getFirst();
         for (int id = 500; id < 600; id++) {
@@ -239,7 +240,7 @@ class InvertedSearchPropertyTest {
         return scored(new TextSearcher(cache).search(scope, query, null, MEMORY, LATER), k);
     }
 
-    private List<TextIndex> cover(MemtableTextIndex index) throws IOException {
+    private List<TextIndex> cover(MemtableTextIndex<TextIndex> index) throws IOException {
         MemtableView memtable = snapshot().views().getFirst().memtables().getFirst();
         return index.cover(memtable, new WorkTimer(LATER));
     }

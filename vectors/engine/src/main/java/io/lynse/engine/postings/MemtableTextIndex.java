@@ -1,9 +1,10 @@
-package io.lynse.engine.text;
+package io.lynse.engine.postings;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.memtable.MemtableIndexes;
 import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.postings.WorkTimer;
+
+import org.apache.lucene.util.Accountable;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The text index of a growing memtable: immutable runs over consecutive rows. A search indexes the
+ * A text index of a growing memtable: immutable runs over consecutive rows. A search indexes the
  * rows that have arrived since the previous search. It rebuilds the small runs at the end together
  * with them, so the number of small runs and of rebuilds per row are both logarithmic.
  *
@@ -22,26 +23,33 @@ import java.util.concurrent.locks.ReentrantLock;
  * replaced rows. A replacement always appends a row. A run is therefore valid for the views that
  * are at least as large as the view that built it, because they all mask those rows. Thread-safe.
  */
-final class MemtableTextIndex implements MemtableIndexes.Index {
+public final class MemtableTextIndex<T extends Accountable> implements MemtableIndexes.Index {
     private static final int RUN_ROWS_MAX = 4096;
     private static final long DEADLINE_CHECK_MILLIS = 20;
 
-    private record IndexedRun(TextIndex index, int viewSize) {}
+    private record IndexedRun<T>(T index, int endRow, int viewSize) {}
 
     /** Not a monitor, because its holder may be paused while other searches wait. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final TextIndexKey key;
-    private final List<IndexedRun> runs = new ArrayList<>();
+    private final RangeIndexKey<T> key;
+    private final List<IndexedRun<T>> runs = new ArrayList<>();
     private boolean full;
     private final TextIndexMemory memory = new TextIndexMemory();
 
-    MemtableTextIndex(TextIndexKey key) {
+    public MemtableTextIndex(RangeIndexKey<T> key) {
         this.key = key;
     }
 
+    /** Returns the index that all views of a memtable share for a key. */
+    @SuppressWarnings("unchecked") // The key built the index, so the key gives its type.
+    public static <T extends Accountable> MemtableTextIndex<T> of(
+            MemtableView view, RangeIndexKey<T> key) {
+        return view.indexes().get(key, MemtableTextIndex.class, () -> new MemtableTextIndex<>(key));
+    }
+
     /** Returns indexes for the first rows of the view. The caller scans any remaining rows. */
-    List<TextIndex> cover(MemtableView view, WorkTimer timer) throws IOException {
+    public List<T> cover(MemtableView view, WorkTimer timer) throws IOException {
         try {
             while (!lock.tryLock() && !ComputePool.whileBlocked(this::awaitLock))
                 timer.checkDeadline();
@@ -60,7 +68,7 @@ final class MemtableTextIndex implements MemtableIndexes.Index {
         }
     }
 
-    private List<TextIndex> coverLocked(MemtableView view, WorkTimer timer) throws IOException {
+    private List<T> coverLocked(MemtableView view, WorkTimer timer) throws IOException {
         try {
             while (!full && endRow(runs.size()) < view.size() && isCurrent(view)) {
                 timer.checkDeadline();
@@ -83,7 +91,7 @@ final class MemtableTextIndex implements MemtableIndexes.Index {
 
     /** Returns the number of rows in the first runs. */
     private int endRow(int runCount) {
-        return runCount == 0 ? 0 : runs.get(runCount - 1).index().endRow();
+        return runCount == 0 ? 0 : runs.get(runCount - 1).endRow();
     }
 
     private void extend(MemtableView view) throws IOException {
@@ -95,9 +103,9 @@ final class MemtableTextIndex implements MemtableIndexes.Index {
             kept--;
         }
         chargeRunsOnly();
-        TextIndex index = key.build(view, endRow(kept), to, this::reserve);
+        T index = key.build(view, endRow(kept), to, this::reserve);
         runs.subList(kept, runs.size()).clear();
-        runs.add(new IndexedRun(index, view.size()));
+        runs.add(new IndexedRun<>(index, to, view.size()));
     }
 
     private void reserve(long bytes) {

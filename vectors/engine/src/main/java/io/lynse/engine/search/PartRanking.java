@@ -1,8 +1,8 @@
-package io.lynse.engine.postings;
+package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.search.RankedRows;
+import io.lynse.engine.postings.PostingScorer;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 
 /** Passes the live rows of one part that match the filter to a ranking. Not thread-safe. */
-public final class PartRanking {
+public final class PartRanking implements PostingScorer.Ranking {
     /** The heap size of a hit while it is ranked and returned, without its fields. */
     public static final long HIT_BYTES = 160;
 
@@ -35,14 +35,15 @@ public final class PartRanking {
         return (selected == null || selected.get(row)) && part.isLive(row);
     }
 
+    @Override
     public void offer(int row, float score) throws IOException {
         if (score < scoreMin || !accepts(row)) return;
         ranked.offer(partIndex, row, score);
         scoreMin = ranked.worstAcceptableScore();
     }
 
-    /** Returns the score below which a row cannot enter the result. It never decreases. */
-    float scoreMin() {
+    @Override
+    public float scoreMin() {
         return scoreMin;
     }
 }

@@ -1,4 +1,4 @@
-package io.lynse.engine.text;
+package io.lynse.engine.postings;
 
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;

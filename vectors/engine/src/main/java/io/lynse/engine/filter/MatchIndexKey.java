@@ -1,0 +1,97 @@
+package io.lynse.engine.filter;
+
+import io.lynse.engine.cache.BuildMemory;
+import io.lynse.engine.fieldindex.ElementPath;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.InvertedIndexBuilder;
+import io.lynse.engine.postings.RangeIndexKey;
+import io.lynse.model.field.FieldPicker;
+
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.BytesRefBuilder;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/**
+ * Identifies the inverted index that serves the {@link TextMatch text matches} on one path. It has
+ * the terms of all strings at the path, or every prefix of them, and no positions.
+ */
+record MatchIndexKey(ElementPath path, TermSplitter splitter)
+        implements RangeIndexKey<InvertedIndex> {
+
+    /** A longer term is truncated, so the rows of a term with this length need a recheck. */
+    static final int TERM_BYTES_MAX = 48;
+
+    /** Marks the rows that have more than one string. It is not valid UTF-8, so it is no term. */
+    static final BytesRef SEVERAL_STRINGS = new BytesRef(new byte[] {(byte) 0xFF});
+
+    private static final int STEPS_PER_CHECK = 1 << 16;
+
+    /** Returns the indexed form of a term, which is valid until the buffer changes. */
+    static BytesRef encode(String term, BytesRefBuilder buffer) {
+        // A split surrogate pair lies beyond the limit.
+        buffer.copyChars(term, 0, Math.min(term.length(), TERM_BYTES_MAX + 1));
+        buffer.setLength(Math.min(buffer.length(), TERM_BYTES_MAX));
+        return buffer.get();
+    }
+
+    @Override
+    public long parameterBytes() {
+        return path.heapBytes() + splitter.heapBytes();
+    }
+
+    @Override
+    public InvertedIndex build(ViewPart part, int from, int to, BuildMemory memory)
+            throws IOException {
+        var builder = InvertedIndexBuilder.ofAllTerms(from, memory);
+        var picker = new FieldPicker(List.of(path.root()));
+        var buffer = new BytesRefBuilder();
+        IntConsumer cost = stoppingAtIntervals(memory);
+        PartRows rows = part.rows();
+        for (int row = from; row < to; row++) {
+            memory.beforeRow(row);
+            int strings = 0;
+            for (Object element : path.elements(picker.pick(rows.fields(row), 0)[0], cost)) {
+                if (!(element instanceof String text)) continue;
+                if (++strings == 2) builder.add(SEVERAL_STRINGS, 1);
+                splitter.anyToken(
+                        text,
+                        cost,
+                        term -> {
+                            add(encode(term, buffer), builder);
+                            return false;
+                        });
+            }
+            builder.finishRow();
+        }
+        return builder.build();
+    }
+
+    private void add(BytesRef term, InvertedIndexBuilder builder) {
+        builder.add(term, 1);
+        if (!splitter.matchesPrefixes()) return;
+        for (int length = 1; length < term.length; length++) {
+            boolean splitsCharacter = (term.bytes[term.offset + length] & 0xC0) == 0x80;
+            if (!splitsCharacter) builder.add(new BytesRef(term.bytes, term.offset, length), 1);
+        }
+    }
+
+    /** Lets a build pause or stop inside a long string. */
+    private static IntConsumer stoppingAtIntervals(BuildMemory memory) {
+        return new IntConsumer() {
+            private long stepsSinceCheck;
+
+            @Override
+            public void accept(int steps) {
+                stepsSinceCheck += steps;
+                if (stepsSinceCheck < STEPS_PER_CHECK) return;
+                stepsSinceCheck = 0;
+                memory.reserve(0);
+            }
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package io.lynse.engine.filter;
+
+import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.fieldindex.FieldIndex;
+import io.lynse.engine.memtable.MemtableView;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.MemtableTextIndex;
+import io.lynse.engine.postings.WorkTimer;
+import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Narrows a filter to candidate rows in one memtable, with the indexes of its text matches. Not
+ * thread-safe.
+ */
+final class MemtableTextPlan implements IndexPlanner.IndexSource {
+    /** Less than a memtable keeps, so that a filter does not evict its own indexes. */
+    private static final int INDEXES_MAX = 4;
+
+    private final MemtableView memtable;
+    private final Deadline deadline;
+    private final Map<MatchIndexKey, List<InvertedIndex>> indexes = new HashMap<>();
+
+    private MemtableTextPlan(MemtableView memtable, Deadline deadline) {
+        this.memtable = memtable;
+        this.deadline = deadline;
+    }
+
+    /** Returns bounds that are valid for the stored rows. */
+    static IndexPlan.RowBounds run(Filter filter, MemtableView memtable, Deadline deadline)
+            throws IOException {
+        var source = new MemtableTextPlan(memtable, deadline);
+        IndexPlan plan;
+        try {
+            plan = IndexPlanner.plan(filter, memtable, source);
+        } catch (UncheckedIOException failure) {
+            throw failure.getCause();
+        }
+        if (source.indexes.isEmpty()) plan = new IndexPlan.Unindexed();
+        return plan.run(Math.max(1, memtable.size()), new DeadlineChecker(deadline));
+    }
+
+    @Override
+    public @Nullable FieldIndex indexOf(SegmentIndexKey<FieldIndex> key, int pathChars) {
+        return null;
+    }
+
+    @Override
+    public List<InvertedIndex> textIndexesOf(MatchIndexKey key) {
+        if (indexes.size() == INDEXES_MAX || key.path().length() > SegmentFilter.PATH_CHARS_MAX)
+            return indexes.getOrDefault(key, List.of());
+        return indexes.computeIfAbsent(key, this::cover);
+    }
+
+    private List<InvertedIndex> cover(MatchIndexKey key) {
+        try {
+            return MemtableTextIndex.of(memtable, key).cover(memtable, new WorkTimer(deadline));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+}

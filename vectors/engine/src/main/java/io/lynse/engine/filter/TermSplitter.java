@@ -1,0 +1,47 @@
+package io.lynse.engine.filter;
+
+import io.lynse.analysis.Analyzer;
+
+import org.apache.lucene.util.RamUsageEstimator;
+
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+
+/** Finds the terms of stored text for a {@link TextMatch}. Equal splitters share an index. */
+sealed interface TermSplitter permits Tokenizer, TermSplitter.Analyzed {
+    /**
+     * Tests the terms in order, until one passes. A list of all terms could be very large.
+     *
+     * @param cost receives the steps of the work, and may throw
+     */
+    boolean anyToken(String text, IntConsumer cost, Predicate<String> test);
+
+    /** Returns whether a term of a query also matches the longer terms that start with it. */
+    default boolean matchesPrefixes() {
+        return false;
+    }
+
+    /** Returns the heap size of the options that a filter supplied. */
+    default long heapBytes() {
+        return 0;
+    }
+
+    /** The terms of {@code TEXT_MATCH}. */
+    record Analyzed(Analyzer analyzer) implements TermSplitter {
+        @Override
+        public boolean anyToken(String text, IntConsumer cost, Predicate<String> test) {
+            return analyzer.anyTerm(text, cost, test);
+        }
+
+        @Override
+        public boolean matchesPrefixes() {
+            return analyzer.matchesPrefixes();
+        }
+
+        /** The analyzer has a second set of the stop words, and each set has its own entries. */
+        @Override
+        public long heapBytes() {
+            return 3 * RamUsageEstimator.sizeOfCollection(analyzer.analysis().stopWords());
+        }
+    }
+}
