@@ -37,6 +37,7 @@
     <module>core/metadata</module>
     <module>core/backend</module>
     <module>core/maintenance</module>
+    <module>vectors/analysis</module>
     <module>vectors/engine</module>
     <module>vectors/snapshots</module>
     <module>vectors/embeddings</module>
@@ -131,6 +132,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-ingest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-alerts</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-snapshots</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-analysis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-embeddings</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId><version>${project.version}</version></dependency>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-analysis</artifactId></dependency>
     <!-- Only its protobuf messages are used. They represent the requests and responses of both protocols. -->
     <dependency>
       <groupId>io.qdrant</groupId><artifactId>client</artifactId><version>${qdrant-client.version}</version>

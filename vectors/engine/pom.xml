@@ -23,6 +23,7 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-vector-analysis</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-icu</artifactId></dependency>

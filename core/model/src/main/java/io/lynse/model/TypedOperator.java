@@ -20,6 +20,7 @@ public enum TypedOperator {
     ANY_PREFIX,
     ANY_SUBSTRING,
     ANY_TEXT,
+    TEXT_MATCH(FormatLevel.SCORERS),
     ANY_GEO_RADIUS,
     ANY_GEO_BOX,
     ANY_OBJECT,

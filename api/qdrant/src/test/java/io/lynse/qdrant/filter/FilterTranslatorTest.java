@@ -66,6 +66,8 @@ class FilterTranslatorTest {
                     must { field { key: "a" geo_polygon { exterior { points {} points { lat: 1 } points { lon: -2 } points {} } } } } | any_geo_polygon('a','0.0 0.0,1.0 0.0,0.0 -2.0,0.0 0.0')
                     must { field { key: "a" match { text: "A b" } } } | any_text('a','all','A b')
                     must { field { key: "words" match { text: "a Red-fox" } } } | any_text('words','all','Red') AND any_text('words','all','fox')
+                    must { field { key: "words" match { phrase: "a b" } } } | text_match('words','phrase','a b','min_token_len=2')
+                    must { field { key: "folded" match { text: "a b" } } } | text_match('folded','all_combined','a b','ascii_folding')
                     must { nested { key: "n" filter { must { field { key: "t" match { phrase: "a-b c" } } } } } } | any_object('n',any_text('t','phrase','a-b c','whitespace','case_sensitive'))
                     must { nested { key: "n" filter { must_not { has_id { has_id { num: 1 } } } } } } | any_object('n',true)
                     """)
@@ -82,8 +84,6 @@ class FilterTranslatorTest {
                 "must { is_null { key: '[0]' } }",
                 "must { field { key: 'a' range { gt: nan } } }",
                 "must { field { key: 'a' geo_radius { center { lat: 91 } } } }",
-                "must { field { key: 'folded' match { text: 'a' } } }",
-                "must { field { key: 'words' match { phrase: 'a' } } }",
                 "must { slice { total: 2 index: 2 } }",
                 "must { slice { total: 0 } }",
                 "must { field { key: 'a' geo_polygon {} } }",

@@ -7,18 +7,16 @@ import io.lynse.model.filter.UuidSpellings;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The test that a typed operator applies to one element. No test converts between types. Log
  * entries contain filters, so a result must be the same on every machine and in every release.
  */
-sealed interface ElementTest {
+interface ElementTest {
 
     boolean matches(Object element, DeadlineChecker deadline);
 
@@ -112,43 +110,6 @@ sealed interface ElementTest {
                 if (text.indexOf(part, from, to) >= 0) return true;
             }
             return false;
-        }
-    }
-
-    /** Tests the tokens of a string. A query without tokens matches nothing. */
-    record Tokens(Tokenizer tokenizer, Mode mode, List<String> query) implements ElementTest {
-        enum Mode {
-            ALL,
-            ANY,
-            PHRASE
-        }
-
-        @Override
-        public boolean matches(Object element, DeadlineChecker deadline) {
-            if (!(element instanceof String text) || query.isEmpty()) return false;
-            Predicate<String> completesMatch =
-                    switch (mode) {
-                        case ANY -> query::contains;
-                        case ALL -> {
-                            var missing = new ArrayList<>(query);
-                            yield token -> missing.removeIf(token::equals) && missing.isEmpty();
-                        }
-                        case PHRASE -> {
-                            var latest = new ArrayList<String>(query.size());
-                            yield token -> {
-                                if (latest.size() == query.size()) latest.removeFirst();
-                                latest.add(token);
-                                return latest.equals(query);
-                            };
-                        }
-                    };
-            return tokenizer.anyToken(
-                    text,
-                    deadline::spend,
-                    token -> {
-                        deadline.spend(query.size());
-                        return completesMatch.test(token);
-                    });
         }
     }
 

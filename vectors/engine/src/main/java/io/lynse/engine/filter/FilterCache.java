@@ -159,11 +159,15 @@ public final class FilterCache {
             throws IOException {
         FixedBitSet selected =
                 MemtableValueHashes.candidates(memtable, filter, new DeadlineChecker(deadline));
-        evaluatedRows.add(selected.cardinality());
+        IndexPlan.RowBounds bounds = MemtableTextPlan.run(filter, memtable, deadline);
+        selected.and(bounds.possible());
+        evaluatedRows.add(FixedBitSet.andNotCount(selected, bounds.certain()));
         PartRows rows = memtable.rows();
         Filter.Matcher matcher = filter.matcher(deadline);
         for (int row = 0; row < memtable.size(); row++) {
-            if (selected.get(row) && !(memtable.isStored(row) && matcher.matches(rows, row)))
+            if (!selected.get(row)) continue;
+            if (!memtable.isStored(row)
+                    || !(bounds.certain().get(row) || matcher.matches(rows, row)))
                 selected.clear(row);
         }
         return selected;

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Describes how field indexes narrow a condition to candidate rows in one segment. The evaluator
+ * Describes how field indexes narrow a condition to candidate rows in one part. The evaluator
  * decides the candidates that are not certain.
  */
 interface IndexPlan {

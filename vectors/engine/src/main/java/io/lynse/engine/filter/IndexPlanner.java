@@ -1,6 +1,7 @@
 package io.lynse.engine.filter;
 
 import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.fieldindex.FieldIndex;
 import io.lynse.engine.fieldindex.FieldIndexKey;
 import io.lynse.engine.fieldindex.FieldPath;
@@ -26,6 +27,8 @@ import io.lynse.engine.filter.IndexPlan.TermLookup;
 import io.lynse.engine.filter.IndexPlan.Unindexed;
 import io.lynse.engine.filter.IndexPlan.Union;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.InvertedIndex;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +53,7 @@ final class IndexPlanner {
     private static final List<TermType> SCALARS =
             List.of(TermType.BOOLEAN, TermType.NUMBER, TermType.STRING);
 
-    /** Provides the indexes of one segment. */
+    /** Provides the indexes of one segment or memtable. */
     interface IndexSource {
         /**
          * Returns an index, or null if it is not available.
@@ -58,21 +61,26 @@ final class IndexPlanner {
          * @param pathChars the length of the indexed path
          */
         @Nullable FieldIndex indexOf(SegmentIndexKey<FieldIndex> key, int pathChars);
+
+        /** Returns the available indexes for text matches, over consecutive rows from row 0. */
+        default List<InvertedIndex> textIndexesOf(MatchIndexKey key) {
+            return List.of();
+        }
     }
 
     private final List<FieldPath> paths;
-    private final SegmentView segment;
+    private final ViewPart part;
     private final IndexSource indexes;
 
-    private IndexPlanner(List<FieldPath> paths, SegmentView segment, IndexSource indexes) {
-        this.segment = segment;
+    private IndexPlanner(List<FieldPath> paths, ViewPart part, IndexSource indexes) {
+        this.part = part;
         this.paths = paths;
         this.indexes = indexes;
     }
 
     /** Plans a condition. Only fields whose index would be used are requested from the source. */
-    static IndexPlan plan(Filter filter, SegmentView segment, IndexSource indexes) {
-        return new IndexPlanner(filter.paths(), segment, indexes).plan(filter.condition(), true);
+    static IndexPlan plan(Filter filter, ViewPart part, IndexSource indexes) {
+        return new IndexPlanner(filter.paths(), part, indexes).plan(filter.condition(), true);
     }
 
     /** Returns whether testing each row takes less time than looking up each value of a list. */
@@ -100,7 +108,7 @@ final class IndexPlanner {
                     withIndex(field, index -> compare(index, mirrored(operator), other, wanted));
             case InList list
                     when list.value() instanceof Field field
-                            && !isScanFaster(list.options(), segment.size()) ->
+                            && !isScanFaster(list.options(), part.size()) ->
                     withIndex(field, index -> inList(index, list, wanted));
             case Contains(Field field, Expression element) when isLiteral(element) ->
                     withIndex(field, index -> contains(index, valueOf(element), wanted));
@@ -114,14 +122,22 @@ final class IndexPlanner {
             case Field field ->
                     withIndex(
                             field, index -> exact(index, index.equalTo(TermType.BOOLEAN, wanted)));
-            case AnyElement any -> ElementPlanner.plan(any, wanted, segment.size(), indexes);
-            case Expression.HasId test -> new IdPlan(segment, test, wanted);
+            case AnyElement(ElementPath path, TextMatch match) -> textMatch(path, match, wanted);
+            case AnyElement any -> ElementPlanner.plan(any, wanted, part.size(), indexes);
+            case Expression.HasId test when part instanceof SegmentView segment ->
+                    new IdPlan(segment, test, wanted);
             // A match satisfies at least one condition. The evaluator counts them.
             case AtLeast(long count, List<Expression> conditions)
                     when wanted && count > 0 && !conditions.isEmpty() ->
                     new Intersection(List.of(combine(conditions, true, false), UNINDEXED));
             default -> UNINDEXED;
         };
+    }
+
+    private IndexPlan textMatch(ElementPath path, TextMatch match, boolean wanted) {
+        List<InvertedIndex> found =
+                indexes.textIndexesOf(new MatchIndexKey(path, match.splitter()));
+        return found.isEmpty() ? UNINDEXED : new TextLookup(found, match, wanted);
     }
 
     private IndexPlan withIndex(Field field, Function<FieldIndex, IndexPlan> planner) {

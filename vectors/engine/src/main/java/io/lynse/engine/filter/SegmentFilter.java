@@ -5,9 +5,11 @@ import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.fieldindex.FieldIndex;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.postings.InvertedIndex;
 import io.lynse.model.Deadline;
 
 import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 
@@ -22,7 +25,7 @@ import java.util.SequencedSet;
  * Applies one filter to one segment: the field indexes give candidates, and the evaluator decides
  * the candidates that the indexes cannot. Without indexes, this is a scan. Not thread-safe.
  */
-final class SegmentFilter {
+final class SegmentFilter implements IndexPlanner.IndexSource {
 
     /** Each build reads all rows, so this limits the cost of a filter with many fields. */
     private static final int BUILDS_MAX = 4;
@@ -41,8 +44,8 @@ final class SegmentFilter {
     private final SegmentIndexCache cache;
     private final Deadline deadline;
     private final DeadlineChecker deadlineChecker;
-    private final Map<SegmentIndexKey<FieldIndex>, FieldIndex> indexes = new HashMap<>();
-    private final SequencedSet<SegmentIndexKey<FieldIndex>> missing = new LinkedHashSet<>();
+    private final Map<SegmentIndexKey<?>, Accountable> indexes = new HashMap<>();
+    private final SequencedSet<SegmentIndexKey<?>> missing = new LinkedHashSet<>();
     private IndexPlan plan;
     private int evaluatedRows;
 
@@ -54,7 +57,7 @@ final class SegmentFilter {
         this.deadline = deadline;
         deadlineChecker = new DeadlineChecker(deadline);
         deadlineChecker.spend(1);
-        plan = IndexPlanner.plan(filter, segment, this::readyIndex);
+        plan = IndexPlanner.plan(filter, segment, this);
     }
 
     /** Returns whether there are so few candidates that the result is not worth caching. */
@@ -89,17 +92,29 @@ final class SegmentFilter {
     }
 
     private void buildMissingIndexes() {
-        for (SegmentIndexKey<FieldIndex> key : missing.stream().limit(BUILDS_MAX).toList()) {
+        for (SegmentIndexKey<?> key : missing.stream().limit(BUILDS_MAX).toList()) {
             if (plan.rowsMax() <= segment.size() / BUILD_DIVISOR) return;
-            FieldIndex built = cache.getOrBuild(segment, key, deadline);
+            Accountable built = cache.getOrBuild(segment, key, deadline);
             if (built == null) continue;
             indexes.put(key, built);
-            plan = IndexPlanner.plan(filter, segment, (wanted, _) -> indexes.get(wanted));
+            plan = IndexPlanner.plan(filter, segment, this);
         }
     }
 
-    private @Nullable FieldIndex readyIndex(SegmentIndexKey<FieldIndex> key, int pathChars) {
-        FieldIndex index = indexes.computeIfAbsent(key, _ -> cache.find(segment, key));
+    @Override
+    public @Nullable FieldIndex indexOf(SegmentIndexKey<FieldIndex> key, int pathChars) {
+        return (FieldIndex) readyIndex(key, pathChars);
+    }
+
+    @Override
+    public List<InvertedIndex> textIndexesOf(MatchIndexKey key) {
+        return readyIndex(key, key.path().length()) instanceof InvertedIndex index
+                ? List.of(index)
+                : List.of();
+    }
+
+    private @Nullable Accountable readyIndex(SegmentIndexKey<?> key, int pathChars) {
+        Accountable index = indexes.computeIfAbsent(key, _ -> cache.find(segment, key));
         if (index == null && pathChars <= PATH_CHARS_MAX) missing.add(key);
         return index;
     }

@@ -1,5 +1,7 @@
 package io.lynse.engine.filter;
 
+import io.lynse.analysis.Analysis;
+import io.lynse.analysis.Analyzer;
 import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.filter.ElementTest.Bound;
 import io.lynse.engine.filter.Expression.AnyElement;
@@ -55,6 +57,7 @@ final class TypedCall {
                     case ANY_PREFIX -> new AnyElement(path(), new ElementTest.Prefix(text()));
                     case ANY_SUBSTRING -> new AnyElement(path(), new ElementTest.Substring(text()));
                     case ANY_TEXT -> new AnyElement(path(), tokens());
+                    case TEXT_MATCH -> new AnyElement(path(), analyzedText());
                     case ANY_GEO_RADIUS ->
                             new AnyElement(
                                     path(),
@@ -196,14 +199,7 @@ final class TypedCall {
     }
 
     private ElementTest tokens() {
-        String modes = "one of 'all', 'any' and 'phrase'";
-        ElementTest.Tokens.Mode mode =
-                switch (text(modes)) {
-                    case "all" -> ElementTest.Tokens.Mode.ALL;
-                    case "any" -> ElementTest.Tokens.Mode.ANY;
-                    case "phrase" -> ElementTest.Tokens.Mode.PHRASE;
-                    default -> throw invalid(modes);
-                };
+        TextMatch.Mode mode = textMode(/* allowsCombined= */ false);
         String query = text();
         String options = "'whitespace' or 'case_sensitive'";
         boolean whitespace = false;
@@ -216,7 +212,37 @@ final class TypedCall {
             }
         }
         var tokenizer = new Tokenizer(whitespace, lowercases);
-        return new ElementTest.Tokens(tokenizer, mode, tokenizer.tokens(query, _ -> {}));
+        return new TextMatch(tokenizer, mode, tokenizer.tokens(query, _ -> {}));
+    }
+
+    private ElementTest analyzedText() {
+        TextMatch.Mode mode = textMode(/* allowsCombined= */ true);
+        String query = text();
+        var options = new ArrayList<String>();
+        while (hasNext()) options.add(text("an option in single quotes"));
+        Analysis analysis;
+        try {
+            analysis = Analysis.parse(options);
+        } catch (IllegalArgumentException invalid) {
+            throw Filter.invalidFilter(
+                    call.getStart().getStartIndex(), operator + ": " + invalid.getMessage());
+        }
+        return TextMatch.analyzed(new Analyzer(analysis), mode, query);
+    }
+
+    private TextMatch.Mode textMode(boolean allowsCombined) {
+        String modes =
+                "one of 'all', "
+                        + (allowsCombined ? "'all_combined', " : "")
+                        + "'any' and 'phrase'";
+        String mode = text(modes);
+        if (allowsCombined && mode.equals("all_combined")) return TextMatch.Mode.ALL_COMBINED;
+        return switch (mode) {
+            case "all" -> TextMatch.Mode.ALL;
+            case "any" -> TextMatch.Mode.ANY;
+            case "phrase" -> TextMatch.Mode.PHRASE;
+            default -> throw invalid(modes);
+        };
     }
 
     private Timestamp timestamp() {
