@@ -46,6 +46,9 @@ public record CollectionProperties(SortedMap<String, String> values) {
     /** The server sets this property while expired rows must stay restorable. */
     public static final String EXPIRY_HOLD = "expiry_hold";
 
+    /** Present while an uploaded snapshot is loaded, and after such a load was interrupted. */
+    public static final String RESTORING = "restore_incomplete";
+
     public static final CollectionProperties NONE = of(Map.of());
 
     /**

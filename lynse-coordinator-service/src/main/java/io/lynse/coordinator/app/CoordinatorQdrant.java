@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /** Connects the Qdrant-compatible API to the leader election. */
 @Configuration(proxyBeanMethods = false)
-@Import(QdrantPorts.class)
+@Import({QdrantPorts.class, CoordinatorSnapshots.class})
 class CoordinatorQdrant {
 
     @Bean

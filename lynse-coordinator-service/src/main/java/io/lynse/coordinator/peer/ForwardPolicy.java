@@ -31,7 +31,7 @@ public final class ForwardPolicy {
             new LynseError.Unavailable(
                     "coordinator is standby and cannot proxy this request", Duration.ofSeconds(1));
 
-    private static final Duration LONG_TIMEOUT = Duration.ofHours(24);
+    public static final Duration LONG_TIMEOUT = Duration.ofHours(24);
 
     private ForwardPolicy() {}
 

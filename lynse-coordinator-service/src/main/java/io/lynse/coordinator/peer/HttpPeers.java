@@ -2,6 +2,8 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.maintenance.retention.SettingsReport;
 import io.lynse.net.HttpClients;
 import io.lynse.tls.CertificateRejection;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -152,16 +155,39 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
 
     /** Sends a request without a body. The result fails if it takes too long or is too large. */
     CompletableFuture<HttpResponse<byte[]>> call(String method, String url, int bytesMax) {
+        return call(method, url, bytesMax, RESPONSE_TIMEOUT);
+    }
+
+    /**
+     * Posts a request without a body, and waits for the response.
+     *
+     * @throws LynseException Unavailable if no complete response arrives in time
+     */
+    public HttpResponse<byte[]> post(String uri, String target, int bytesMax, Duration timeout) {
+        try {
+            return call("POST", uri + target, bytesMax, timeout).join();
+        } catch (CompletionException failed) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "the coordinator at " + uri + " did not respond: " + failed.getCause(),
+                            Duration.ofSeconds(1)),
+                    failed);
+        }
+    }
+
+    private CompletableFuture<HttpResponse<byte[]>> call(
+            String method, String url, int bytesMax, Duration timeout) {
         return CompletableFuture.completedFuture(url)
                 .thenCompose(
                         _ ->
                                 client.sendAsync(
                                         request(url)
+                                                .timeout(timeout)
                                                 .method(method, HttpRequest.BodyPublishers.noBody())
                                                 .build(),
                                         HttpResponse.BodyHandlers.limiting(
                                                 HttpResponse.BodyHandlers.ofByteArray(), bytesMax)))
-                .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private HttpRequest.Builder request(String url) {

@@ -4,6 +4,7 @@ import io.lynse.backend.Backend;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -56,6 +58,15 @@ final class CollectionLoader {
 
     /** Replaces any collection with the same name. */
     void load() {
+        load(false);
+    }
+
+    /** Like {@link #load}. The collection has {@link CollectionProperties#RESTORING} meanwhile. */
+    void loadMarked() {
+        load(true);
+    }
+
+    private void load(boolean marked) {
         IndexMode mode = definition.indexMode();
         if (mode != null && source.rowCount() == 0 && !definition.properties().isEmpty()) {
             calls.run((_, deadline) -> createEmpty(mode, deadline));
@@ -67,6 +78,7 @@ final class CollectionLoader {
                         (_, deadline) ->
                                 backend.catalog()
                                         .openCollection(name, definition.spec(), true, deadline));
+        if (marked) updateProperties(Map.of(CollectionProperties.RESTORING, "true"), List.of());
         for (VectorField field : definition.vectorFields()) {
             calls.run(
                     (_, deadline) ->
@@ -77,16 +89,15 @@ final class CollectionLoader {
         source.readBlobs(this::writeBlob);
         if (mode != null) calls.run((_, deadline) -> setIndex(mode, deadline));
         // The properties come last, because they describe the complete collection.
-        if (!definition.properties().isEmpty()) {
-            calls.run(
-                    (_, deadline) ->
-                            backend.catalog()
-                                    .updateProperties(
-                                            name,
-                                            definition.properties().values(),
-                                            List.of(),
-                                            deadline));
+        if (marked || !definition.properties().isEmpty()) {
+            updateProperties(
+                    definition.properties().values(),
+                    marked ? List.of(CollectionProperties.RESTORING) : List.of());
         }
+    }
+
+    private void updateProperties(Map<String, String> set, List<String> remove) {
+        calls.run((_, deadline) -> backend.catalog().updateProperties(name, set, remove, deadline));
     }
 
     /** Keeps an approximate index, which {@link #setIndex} cannot set without rows. */

@@ -51,6 +51,10 @@ final class SnapshotDataFile implements CollectionSource {
     private static final int NO_MAIN_VECTOR = 8;
     private static final int HAS_NAMED_SPARSE = 16;
 
+    /** An uploaded file must not exhaust the heap. No write accepts a larger value. */
+    private static final long VALUE_BYTES_MAX =
+            Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4);
+
     private final SnapshotLocation source;
     private final SnapshotManifest.Member member;
 
@@ -263,7 +267,7 @@ final class SnapshotDataFile implements CollectionSource {
 
     /** Allocates no more than the file holds, even if the length is wrong. */
     private static byte[] readBytes(DataInputStream in, long length) throws IOException {
-        if (length < 0 || length > Integer.MAX_VALUE)
+        if (length < 0 || length > VALUE_BYTES_MAX)
             throw new IOException("invalid length " + length);
         byte[] bytes = in.readNBytes((int) length);
         if (bytes.length < length) throw new EOFException();

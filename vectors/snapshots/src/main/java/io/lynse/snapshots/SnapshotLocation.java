@@ -2,9 +2,11 @@ package io.lynse.snapshots;
 
 import io.lynse.error.LynseException;
 
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /**
  * The directory of one snapshot or export.
@@ -12,8 +14,18 @@ import java.nio.file.Path;
  * @param kind {@code snapshot} or {@code export}
  * @param given the path as the client sent it
  * @param path the resolved path, which lies below the root
+ * @param guard wraps each data file that is written
  */
-public record SnapshotLocation(SnapshotRoot root, String kind, String given, Path path) {
+public record SnapshotLocation(
+        SnapshotRoot root,
+        String kind,
+        String given,
+        Path path,
+        UnaryOperator<OutputStream> guard) {
+    SnapshotLocation(SnapshotRoot root, String kind, String given, Path path) {
+        this(root, kind, given, path, UnaryOperator.identity());
+    }
+
     /** Returns the name of the request field that holds the path. */
     public String field() {
         return kind + "_path";

@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -29,13 +30,15 @@ final class StagedDirectory {
     private static final Logger log = LoggerFactory.getLogger(StagedDirectory.class);
 
     private final Path staging;
+    private final UnaryOperator<OutputStream> guard;
 
     /** Writes the files of a directory. */
     interface Content {
         void writeTo(StagedDirectory directory) throws IOException;
     }
 
-    private StagedDirectory(Path staging) {
+    private StagedDirectory(Path staging, UnaryOperator<OutputStream> guard) {
+        this.guard = guard;
         this.staging = staging;
     }
 
@@ -50,7 +53,7 @@ final class StagedDirectory {
         } catch (IOException failed) {
             throw target.invalid(cannotWrite(target, failed));
         }
-        var directory = new StagedDirectory(staging);
+        var directory = new StagedDirectory(staging, target.guard());
         try {
             content.writeTo(directory);
             for (Path file : directory.files()) DurableFiles.fsync(file);
@@ -71,7 +74,12 @@ final class StagedDirectory {
     /** Creates a file. The caller must close the stream. */
     OutputStream create(String name) throws IOException {
         return new BufferedOutputStream(
-                Files.newOutputStream(file(name), StandardOpenOption.CREATE_NEW), 1 << 16);
+                guard.apply(Files.newOutputStream(file(name), StandardOpenOption.CREATE_NEW)),
+                1 << 16);
+    }
+
+    Path path() {
+        return staging;
     }
 
     Path file(String name) {

@@ -111,6 +111,15 @@ public final class BodyFilter implements Filter {
             boolean gzip,
             FilterChain chain)
             throws IOException, ServletException {
+        if (RouteMatch.of(request).has(Trait.STREAMED_BODY)) {
+            if (gzip) {
+                String reason = "Content-Encoding: this route accepts no compressed body";
+                HttpErrors.write(request, response, new HttpRejection(415, "unsupported", reason));
+            } else {
+                chain.doFilter(request, response);
+            }
+            return;
+        }
         boolean binary = RouteMatch.of(request).has(Trait.BINARY_BODY);
         long bytesMax = binary ? binaryMax : jsonMax;
         if (request.getContentLengthLong() > bytesMax) {

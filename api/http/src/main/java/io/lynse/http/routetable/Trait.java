@@ -38,6 +38,8 @@ public enum Trait {
 
     /** The payload limit applies to the body, instead of the JSON limit. */
     BINARY_BODY,
+    /** The handler streams the body to a disk, so it has no size limit and cannot be compressed. */
+    STREAMED_BODY,
     /** The handler decompresses Snappy, so {@code Content-Encoding: snappy} is accepted. */
     SNAPPY_BODY,
     /** An error is sent as plain text, with only the message. */

@@ -50,8 +50,15 @@ class BatchUpdatesIT {
     void aBatchHasTheResultOfItsOperationsInOrder() throws IOException {
         long seed = Long.getLong("lynse.seed", 1);
         var random = new Random(seed);
-        call(qdrant, "PUT /collections/batch_merged", VECTORS);
-        call(qdrant, "PUT /collections/batch_single", VECTORS);
+        for (String collection : List.of("batch_merged", "batch_single")) {
+            call(qdrant, "PUT /collections/" + collection, VECTORS);
+            // The comparison includes the deleted rows.
+            call(
+                    node.api(),
+                    "POST /required_collection",
+                    "{'database_name':'qdrant','collection_name':'%s','auto_compact':false}"
+                            .formatted(collection));
+        }
         for (int round = 0; round < 12; round++) {
             var operations = new ArrayList<String>();
             for (int i = 0; i < 20; i++) {

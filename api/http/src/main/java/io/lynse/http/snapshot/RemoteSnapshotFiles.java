@@ -1,0 +1,49 @@
+package io.lynse.http.snapshot;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.CollectionName;
+import io.lynse.snapshots.SnapshotFile;
+import io.lynse.snapshots.SnapshotFileName;
+import io.lynse.snapshots.SnapshotFileStore;
+
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+
+/** The snapshot files of another coordinator, as its {@link SnapshotFileServlet} serves them. */
+record RemoteSnapshotFiles(SnapshotPeers peers, String address) implements SnapshotFileStore {
+
+    @Override
+    public List<SnapshotFile> list(CollectionName collection) {
+        HttpResponse<byte[]> response = post("list", collection, "");
+        return SnapshotCalls.isUnknownRoute(response)
+                ? List.of()
+                : SnapshotCalls.decode(body(response));
+    }
+
+    @Override
+    public byte[] read(CollectionName collection, SnapshotFileName name, long offset) {
+        return body(post("read", collection, "&name=" + name + "&offset=" + offset));
+    }
+
+    @Override
+    public boolean delete(CollectionName collection, SnapshotFileName name) {
+        HttpResponse<byte[]> response = post("delete", collection, "&name=" + name);
+        return !SnapshotCalls.isUnknownRoute(response) && body(response).length > 0;
+    }
+
+    private HttpResponse<byte[]> post(String operation, CollectionName collection, String more) {
+        return peers.post(
+                address, SnapshotCalls.target(SnapshotCalls.FILES, operation, collection) + more);
+    }
+
+    private byte[] body(HttpResponse<byte[]> response) {
+        if (response.statusCode() == 200) return response.body();
+        throw new LynseException(
+                new LynseError.Unavailable(
+                        "cannot access the snapshots on %s: %s"
+                                .formatted(address, SnapshotCalls.error(response).reason()),
+                        Duration.ofSeconds(1)));
+    }
+}
