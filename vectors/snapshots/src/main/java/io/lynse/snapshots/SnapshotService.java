@@ -60,8 +60,14 @@ public final class SnapshotService {
     }
 
     public void snapshotCollection(CollectionName name, SnapshotLocation target) {
+        snapshotCollection(name, target, _ -> {});
+    }
+
+    /** Writes a snapshot, and then further files into its directory. */
+    void snapshotCollection(
+            CollectionName name, SnapshotLocation target, StagedDirectory.Content more) {
         requireComplete(name);
-        snapshot(SnapshotManifest.COLLECTION, List.of(name), target);
+        snapshot(SnapshotManifest.COLLECTION, List.of(name), target, more);
     }
 
     public void snapshotDatabase(String database, SnapshotLocation target) {
@@ -71,7 +77,8 @@ public final class SnapshotService {
         snapshot(
                 SnapshotManifest.DATABASE,
                 collections.stream().map(CollectionInfo::name).toList(),
-                target);
+                target,
+                _ -> {});
     }
 
     /** Returns the aliases of a database, which its snapshot does not contain. */
@@ -79,7 +86,11 @@ public final class SnapshotService {
         return List.copyOf(catalog.listAliases(database).keySet());
     }
 
-    private void snapshot(String kind, List<CollectionName> names, SnapshotLocation target) {
+    private void snapshot(
+            String kind,
+            List<CollectionName> names,
+            SnapshotLocation target,
+            StagedDirectory.Content more) {
         write(
                 target,
                 directory -> {
@@ -89,6 +100,7 @@ public final class SnapshotService {
                         members.add(SnapshotDataFile.write(open(name), directory, file));
                     }
                     new SnapshotManifest(kind, members).write(directory);
+                    more.writeTo(directory);
                 });
     }
 
@@ -114,16 +126,25 @@ public final class SnapshotService {
     }
 
     public void restoreCollection(CollectionName name, SnapshotLocation from, boolean overwrite) {
-        loadCollection(
-                name,
+        loadCollection(name, from, overwrite, () -> collectionOf(from));
+    }
+
+    static SnapshotDataFile collectionOf(SnapshotLocation from) {
+        return new SnapshotDataFile(
                 from,
-                overwrite,
-                () ->
-                        new SnapshotDataFile(
-                                from,
-                                SnapshotManifest.read(from, SnapshotManifest.COLLECTION)
-                                        .collections()
-                                        .getFirst()));
+                SnapshotManifest.read(from, SnapshotManifest.COLLECTION).collections().getFirst());
+    }
+
+    /** Verifies a snapshot, and loads it with a {@link CollectionReplacement}. */
+    void replaceCollection(CollectionName name, SnapshotLocation from, LocalSnapshotFiles files) {
+        admission.runExclusively(
+                name.toString(),
+                () -> {
+                    CollectionSource source = collectionOf(from);
+                    verify(source, from);
+                    requireReplaceable(name, true);
+                    new CollectionReplacement(backend, markers, calls, files, name).run(source);
+                });
     }
 
     public void importCollection(CollectionName name, SnapshotLocation from, boolean overwrite) {

@@ -4,10 +4,12 @@ import io.lynse.backend.Backend;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.route.RouteContext;
 import io.lynse.snapshots.BackendCalls;
+import io.lynse.snapshots.LocalSnapshotFiles;
 import io.lynse.snapshots.SnapshotRoot;
 import io.lynse.snapshots.SnapshotService;
 import io.lynse.snapshots.SnapshotSettings;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -23,6 +25,17 @@ public class SnapshotRoutes {
             SnapshotSettings settings) {
         var calls = new BackendCalls(routeContext.requestTimeout(), settings.memories());
         return new SnapshotService(backend, unscoped.catalog(), calls, settings, JsonOut::encode);
+    }
+
+    @Bean
+    SnapshotFiles snapshotFiles(
+            SnapshotService service,
+            SnapshotSettings settings,
+            ObjectProvider<SnapshotPeers> peers) {
+        return new SnapshotFiles(
+                new LocalSnapshotFiles(settings.root(), service),
+                peers.getIfAvailable(),
+                settings.memories());
     }
 
     @Bean

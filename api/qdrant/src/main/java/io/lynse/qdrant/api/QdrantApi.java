@@ -28,6 +28,7 @@ import io.lynse.qdrant.point.PointReads;
 import io.lynse.qdrant.point.PointWrites;
 import io.lynse.qdrant.query.Queries;
 import io.lynse.qdrant.service.ClusterInfo;
+import io.lynse.qdrant.snapshot.Snapshots;
 import io.lynse.qdrant.strict.StrictMode;
 import io.qdrant.client.grpc.Collections.ChangeAliases;
 import io.qdrant.client.grpc.Collections.CollectionClusterInfoRequest;
@@ -67,6 +68,9 @@ import io.qdrant.client.grpc.Points.UpdatePointVectors;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.qdrant.client.grpc.QdrantOuterClass.HealthCheckReply;
 import io.qdrant.client.grpc.QdrantOuterClass.HealthCheckRequest;
+import io.qdrant.client.grpc.SnapshotsService.CreateSnapshotRequest;
+import io.qdrant.client.grpc.SnapshotsService.DeleteSnapshotRequest;
+import io.qdrant.client.grpc.SnapshotsService.ListSnapshotsRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -125,10 +129,7 @@ public final class QdrantApi {
                 "Qdrant's cluster operations; use `lynse status`",
                 "Collections/UpdateCollectionClusterSetup");
         refuse(
-                "Qdrant's snapshots; use Lynse's snapshots or backups",
-                "Snapshots/Create",
-                "Snapshots/List",
-                "Snapshots/Delete",
+                "snapshots of the whole storage; snapshot each collection, or use Lynse's backups",
                 "Snapshots/CreateFull",
                 "Snapshots/ListFull",
                 "Snapshots/DeleteFull");
@@ -141,6 +142,22 @@ public final class QdrantApi {
                 READ,
                 CollectionClusterInfoRequest.getDefaultInstance(),
                 new ClusterInfo(new Schemas(backend), inventory)::describe);
+        return this;
+    }
+
+    /** Adds the operations on snapshots, which reach the leader themselves. */
+    public QdrantApi withSnapshots(Snapshots snapshots) {
+        add(
+                "Snapshots/Create",
+                ADMIN,
+                CreateSnapshotRequest.getDefaultInstance(),
+                snapshots::create);
+        add("Snapshots/List", READ, ListSnapshotsRequest.getDefaultInstance(), snapshots::list);
+        add(
+                "Snapshots/Delete",
+                ADMIN,
+                DeleteSnapshotRequest.getDefaultInstance(),
+                snapshots::delete);
         return this;
     }
 

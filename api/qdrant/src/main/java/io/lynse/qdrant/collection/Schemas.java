@@ -7,6 +7,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionProperties;
 import io.lynse.model.ElementType;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
@@ -86,6 +87,15 @@ public final class Schemas {
             CollectionName name = backend.catalog().resolve(given);
             CollectionInfo info = backend.catalog().describeCollection(name);
             var settings = new Settings(backend.catalog().properties(name));
+            if (settings.properties().containsKey(CollectionProperties.RESTORING)) {
+                throw new HttpRejection(
+                        503,
+                        "unavailable",
+                        "Collection `"
+                                + collectionOrAlias
+                                + "` is being restored from a snapshot. If the restore was"
+                                + " interrupted, repeat it or delete the collection.");
+            }
             return new Loaded(
                     info.id(), settings.isNative() ? ofNative(info, settings) : of(info, settings));
         } catch (LynseException failed) {
@@ -114,7 +124,7 @@ public final class Schemas {
     }
 
     /** Returns the name in the served database, or null if no collection can have it. */
-    static @Nullable CollectionName nameOrNull(String collection, Call call) {
+    public static @Nullable CollectionName nameOrNull(String collection, Call call) {
         try {
             var name = new CollectionName(call.database(), collection);
             return name.collection().equals(collection) ? name : null;

@@ -9,10 +9,13 @@ import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.RouteContext;
+import io.lynse.http.snapshot.SnapshotFiles;
 import io.lynse.qdrant.api.QdrantApi;
 import io.lynse.qdrant.rest.RestEndpoint;
 import io.lynse.qdrant.service.RequestStatistics;
 import io.lynse.qdrant.service.ServiceEndpoints;
+import io.lynse.qdrant.snapshot.SnapshotEndpoints;
+import io.lynse.qdrant.snapshot.Snapshots;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -51,6 +54,7 @@ public class QdrantPorts {
     Dispatcher qdrantDispatcher(
             Backend backend,
             CollectionInventory inventory,
+            Snapshots snapshots,
             TextVectors textVectors,
             QdrantSettings settings,
             RouteContext context,
@@ -59,7 +63,9 @@ public class QdrantPorts {
             RequestActivity activity,
             MeterRegistry registry) {
         return new Dispatcher(
-                new QdrantApi(backend, context).withClusterInfo(backend, inventory),
+                new QdrantApi(backend, context)
+                        .withClusterInfo(backend, inventory)
+                        .withSnapshots(snapshots),
                 new Documents(backend, context.limits(), textVectors),
                 settings.database(),
                 context,
@@ -82,6 +88,17 @@ public class QdrantPorts {
             MeterRegistry registry) {
         return new ServiceEndpoints(
                 QdrantApi.API_VERSION, backend.catalog(), inventory, statistics, registry);
+    }
+
+    @Bean
+    Snapshots qdrantSnapshots(Backend backend, SnapshotFiles files, RouteContext context) {
+        return new Snapshots(backend, files, context);
+    }
+
+    @Bean
+    SnapshotEndpoints qdrantSnapshotEndpoints(
+            Snapshots snapshots, SnapshotFiles files, RouteContext context) {
+        return new SnapshotEndpoints(snapshots, files, context);
     }
 
     @Bean

@@ -156,7 +156,14 @@ record Layout(String root) {
                                     "shard")),
                     Map.entry(
                             "qdrant",
-                            Set.of("analysis", "config", "tls", "backend", "embeddings", "http")),
+                            Set.of(
+                                    "analysis",
+                                    "config",
+                                    "tls",
+                                    "backend",
+                                    "snapshots",
+                                    "embeddings",
+                                    "http")),
                     Map.entry("cli", Set.of("events")));
 
     static Set<String> allowedDependencies(String module) {
