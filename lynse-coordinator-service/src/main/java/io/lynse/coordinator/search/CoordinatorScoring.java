@@ -4,7 +4,9 @@ import io.lynse.compute.TimeSlice;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
@@ -29,7 +31,7 @@ import java.util.stream.IntStream;
 /**
  * Scores the rows of one shard group on the coordinator, in pages. This slow path keeps
  * recommendations, rescoring and random samples available during a rolling upgrade, while a member
- * of the group lacks {@link io.lynse.model.FormatLevel#SCORERS}.
+ * of the group lacks {@link FormatLevel#SCORERS}.
  */
 final class CoordinatorScoring {
 
@@ -69,7 +71,10 @@ final class CoordinatorScoring {
 
     /** Returns whether the reads of an older member are enough for a request. */
     static boolean supports(ScoreRequest request) {
-        if (request.candidates() != null && request.where() != null) return false;
+        Condition where = request.where();
+        if (where != null
+                && (request.candidates() != null || where.formatLevel() >= FormatLevel.SCORERS))
+            return false;
         return request.scorer() instanceof Scorer.Shuffle
                 || (request.scorer() instanceof VectorScorer scorer
                         && !(scorer.vectors().getFirst() instanceof QueryVector.Multi));

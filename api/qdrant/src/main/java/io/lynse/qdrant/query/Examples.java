@@ -1,17 +1,22 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
+import io.lynse.model.ElementType;
+import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.VectorData;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The vectors of a recommendation, all of one space. */
 record Examples(List<VectorData> positive, List<VectorData> negative) {
@@ -25,9 +30,12 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
 
     /**
      * Returns the query of {@code average_vector}: the positive mean, plus its difference from the
-     * negative mean if there is one. There must be a positive example.
+     * negative mean if there is one. There must be a positive example. Multivectors are
+     * concatenated instead, with the negative ones negated.
      */
     VectorData average() {
+        if (positive.getFirst() instanceof VectorData.Multi(Vectors first))
+            return concatenation(first.dimension());
         double positiveWeight = (negative.isEmpty() ? 1.0 : 2.0) / positive.size();
         double negativeWeight = -1.0 / Math.max(1, negative.size());
         if (positive.getFirst() instanceof VectorData.Dense(float[] first)) {
@@ -61,7 +69,35 @@ record Examples(List<VectorData> positive, List<VectorData> negative) {
             if (example instanceof VectorData.Sparse(SparseVector values))
                 components += values.size();
         }
-        return SPARSE_SUM_BYTES * components;
+        return SPARSE_SUM_BYTES * components + multivectorBytes();
+    }
+
+    private long multivectorBytes() {
+        return Stream.concat(positive.stream(), negative.stream())
+                .filter(VectorData.Multi.class::isInstance)
+                .mapToLong(example -> Scorers.toQuery(example).bytes())
+                .sum();
+    }
+
+    private VectorData concatenation(int dimension) {
+        ByteBuffer matrix =
+                ByteBuffer.allocate(Math.toIntExact(multivectorBytes()))
+                        .order(ByteOrder.LITTLE_ENDIAN);
+        addRows(positive, 1, matrix);
+        addRows(negative, -1, matrix);
+        int count = matrix.position() / Float.BYTES / dimension;
+        return new VectorData.Multi(
+                new Vectors(count, dimension, ElementType.FLOAT32, matrix.flip()));
+    }
+
+    private static void addRows(List<VectorData> multivectors, float sign, ByteBuffer matrix) {
+        for (VectorData multivector : multivectors) {
+            ComputePool.checkpoint();
+            Vectors rows = ((VectorData.Multi) multivector).values();
+            for (int row = 0; row < rows.count(); row++) {
+                for (float value : rows.row(row)) matrix.putFloat(sign * value);
+            }
+        }
     }
 
     private static void addDense(List<VectorData> vectors, double weight, double[] sum) {

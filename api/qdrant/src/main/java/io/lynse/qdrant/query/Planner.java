@@ -1,8 +1,10 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.model.RowId;
+import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
 import io.lynse.model.score.Objective;
+import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.filter.TenantSearch;
 import io.lynse.qdrant.model.DocumentFound;
@@ -51,8 +53,11 @@ final class Planner {
         /** Returns the collection that {@code lookup_from} names, or throws. */
         Schema collection(String name);
 
-        /** Returns the points that exist, with their vectors. */
-        List<WholeRow> points(Schema collection, List<RowId> ids);
+        /** Returns the points that exist, with their vectors of one name. */
+        List<WholeRow> points(Schema collection, List<RowId> ids, String vectorName);
+
+        /** Charges the request for a copy of a vector. */
+        default void countCopy(long bytes) {}
 
         /** Computes the {@linkplain Examples#average average} within the limits of the request. */
         VectorData average(Examples examples);
@@ -247,8 +252,7 @@ final class Planner {
                 space, vectors(List.of(input), request, space).getFirst(), request.getParams());
     }
 
-    private static Scoring.Nearest nearest(
-            VectorSpace space, VectorData vector, SearchParams params) {
+    private Scoring.Nearest nearest(VectorSpace space, VectorData vector, SearchParams params) {
         return new Scoring.Nearest(
                 space,
                 prepare(vector, space),
@@ -376,14 +380,23 @@ final class Planner {
             List<VectorInput> inputs, PrefetchQuery request, VectorSpace space) {
         QueryLimits.require("examples", inputs.size(), QueryLimits.EXAMPLES_MAX);
         VectorSpace unchanged =
-                space instanceof VectorSpace.Dense dense
-                        ? new VectorSpace.Dense(
-                                dense.name(),
-                                dense.field(),
-                                dense.size(),
-                                Distance.Dot,
-                                Datatype.Float32)
-                        : space;
+                switch (space) {
+                    case VectorSpace.Dense dense ->
+                            new VectorSpace.Dense(
+                                    dense.name(),
+                                    dense.field(),
+                                    dense.size(),
+                                    Distance.Dot,
+                                    Datatype.Float32);
+                    case VectorSpace.Multi multi ->
+                            new VectorSpace.Multi(
+                                    multi.name(),
+                                    multi.field(),
+                                    multi.size(),
+                                    Distance.Dot,
+                                    Datatype.Float32);
+                    case VectorSpace.Sparse _ -> space;
+                };
         List<VectorData> vectors = new ArrayList<>(inputs.size());
         List<PointId> ids = new ArrayList<>();
         for (VectorInput input : inputs) {
@@ -400,7 +413,12 @@ final class Planner {
                                         input.getSparse().getIndicesList(),
                                         input.getSparse().getValuesList(),
                                         unchanged));
-                case MULTI_DENSE -> throw QdrantErrors.unsupported("multivectors");
+                case MULTI_DENSE ->
+                        vectors.add(
+                                VectorData.multi(
+                                        "query",
+                                        input.getMultiDense().getVectorsList(),
+                                        unchanged));
                 case DOCUMENT -> throw new DocumentFound();
                 case IMAGE, OBJECT ->
                         throw QdrantErrors.unsupported(
@@ -420,6 +438,10 @@ final class Planner {
                                     stored.next(), each -> prepare(each, unchanged)));
             }
         }
+        if (space instanceof VectorSpace.Multi) {
+            // An average would concatenate them before the scorer checks their size.
+            VectorScorer.requireBytes(vectors.stream().map(Scorers::toQuery).toList());
+        }
         return vectors;
     }
 
@@ -431,7 +453,7 @@ final class Planner {
         List<RowId> distinct = PointIds.toRowIds(ids, source);
         if (source.name().equals(schema.name())) exampleIds.addAll(distinct);
         Map<RowId, WholeRow> rows = new HashMap<>();
-        for (WholeRow row : lookup.points(source, distinct)) rows.put(row.id(), row);
+        for (WholeRow row : lookup.points(source, distinct, name)) rows.put(row.id(), row);
         // Only one copy of a point is charged to the request, however often it is named.
         Map<RowId, VectorData> decoded = new HashMap<>();
         List<VectorData> vectors = new ArrayList<>(ids.size());
@@ -450,7 +472,14 @@ final class Planner {
         return vectors;
     }
 
-    private static VectorData prepare(VectorData vector, VectorSpace space) {
+    private VectorData prepare(VectorData vector, VectorSpace space) {
+        if (vector instanceof VectorData.Multi(Vectors values)) {
+            lookup.countCopy(Scorers.toQuery(vector).bytes());
+            return VectorData.multi(values, space);
+        }
+        if (space instanceof VectorSpace.Multi
+                && vector instanceof VectorData.Dense(float[] values))
+            return VectorData.multi(Vectors.of(values), space);
         if (space instanceof VectorSpace.Dense dense
                 && vector instanceof VectorData.Dense(float[] values)) {
             return new VectorData.Dense(dense.prepare(values));

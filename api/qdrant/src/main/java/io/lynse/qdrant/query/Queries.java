@@ -7,6 +7,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.WholeRow;
+import io.lynse.model.page.WholeRowRequest;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
@@ -297,13 +298,18 @@ public final class Queries {
             }
 
             @Override
-            public List<WholeRow> points(Schema collection, List<RowId> ids) {
+            public void countCopy(long bytes) {
+                call.memory().countHeap(bytes);
+            }
+
+            @Override
+            public List<WholeRow> points(Schema collection, List<RowId> ids, String vectorName) {
                 return backend.filters()
-                        .retrieve(
+                        .readWholeRows(
                                 collection.name(),
-                                Ids.of(ids),
-                                false,
-                                true,
+                                Scorers.read(
+                                        new WholeRowRequest.ById(Ids.of(ids)),
+                                        collection.vectors().get(vectorName)),
                                 call.memory(),
                                 call.reading(),
                                 call.deadline());

@@ -4,6 +4,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.index.Metric;
+import io.lynse.model.page.WholeRowRequest;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.Similarity;
@@ -14,6 +15,7 @@ import io.lynse.qdrant.model.VectorSpace;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 
 /** Translates between the vectors and scores of Qdrant and those of the engine's scorers. */
 final class Scorers {
@@ -71,6 +73,15 @@ final class Scorers {
         };
     }
 
+    /** The inverse of {@link #nearestScore}. */
+    static float similarityOf(VectorSpace space, float nearestScore) {
+        return switch (metric(space)) {
+            case L2 -> VectorScorer.finite(-(double) nearestScore * nearestScore);
+            case L1 -> -nearestScore;
+            default -> nearestScore;
+        };
+    }
+
     /** Compares two dense or two sparse vectors of a space. */
     static float similarity(VectorSpace space, VectorData first, VectorData second) {
         return first instanceof VectorData.Sparse(SparseVector values)
@@ -81,7 +92,18 @@ final class Scorers {
                         ((VectorData.Dense) second).values());
     }
 
-    /** Returns a row's vector in a space, or null if the row has none. */
+    /** Returns a read that includes the vectors of a space, which is null for an unknown name. */
+    static WholeRowRequest read(WholeRowRequest.Selection rows, @Nullable VectorSpace space) {
+        return new WholeRowRequest(
+                rows,
+                false,
+                true,
+                space instanceof VectorSpace.Multi multi ? Set.of(multi.field()) : Set.of());
+    }
+
+    /**
+     * Returns the vector of a row that was {@linkplain #read read}, or null if the row has none.
+     */
     static @Nullable VectorData vectorOf(WholeRow row, VectorSpace space) {
         return switch (space) {
             case VectorSpace.Dense dense -> {

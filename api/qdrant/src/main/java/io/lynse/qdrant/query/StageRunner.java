@@ -20,7 +20,6 @@ import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
-import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
@@ -134,7 +133,7 @@ final class StageRunner {
             int limit,
             boolean withFields) {
         VectorSpace space = query.space();
-        if (!sources.isEmpty()) {
+        if (!sources.isEmpty() || space instanceof VectorSpace.Multi) {
             Scorer scorer = scorer(space, List.of(query.vector()), new Objective.Nearest());
             List<Hit> hits =
                     score(scorer, stage, candidates(sources), limit, withFields).stream()
@@ -200,7 +199,8 @@ final class StageRunner {
                                     dense,
                                     new Query(
                                             ((VectorData.Dense) query.vector()).values(), options));
-                    case VectorSpace.Multi _ -> throw QdrantErrors.unsupported("multivectors");
+                    case VectorSpace.Multi _ ->
+                            throw new IllegalArgumentException("MaxSim needs a scorer");
                     case VectorSpace.Sparse(String name, boolean idf) ->
                             backend.vectorFields()
                                     .searchSparse(
@@ -269,6 +269,8 @@ final class StageRunner {
         List<Hit> nearest = nearest(stage, query.nearest(), sources, wanted, false);
         requireWithinTopK("candidates_limit", query.candidates(), nearest);
         QueryLimits.require("MMR candidates", nearest.size(), QueryLimits.MMR_CANDIDATES_MAX);
+        if (query.nearest().space() instanceof VectorSpace.Multi)
+            return new MultivectorDiversity(backend, schema, call).select(query, nearest, limit);
         try (RequestMemory memory = call.memory().sibling()) {
             List<MarginalRelevance.Candidate> candidates = new ArrayList<>(nearest.size());
             reader.retrieve(

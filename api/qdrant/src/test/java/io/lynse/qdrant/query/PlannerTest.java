@@ -49,7 +49,7 @@ class PlannerTest {
         }
 
         @Override
-        public List<WholeRow> points(Schema collection, List<RowId> ids) {
+        public List<WholeRow> points(Schema collection, List<RowId> ids, String vectorName) {
             return List.of(
                     new WholeRow(
                             RowId.of(1), Fields.EMPTY, new float[] {3, 4}, EncodedAttachments.NONE),
@@ -143,7 +143,8 @@ class PlannerTest {
                     query { nearest_with_mmr { mmr { diversity: 2 } } } | 422 | diversity
                     query { recommend {} } | 422 | query.recommend
                     query { recommend { negative { id { num: 1 } } } } | 400 | Positive
-                    query { nearest { multi_dense {} } } | 400 | multivectors
+                    query { nearest { multi_dense {} } } | 422 | must not be empty
+                    query { nearest { multi_dense { vectors { data: [1, 2] } } } } | 400 | multivector
                     query { discover {} } | 422 | query.discover.target
                     query { context { pairs { positive { id { num: 1 } } } } } | 400 | missing
                     query { relevance_feedback {} } | 422 | feedback

@@ -52,10 +52,7 @@ public record VectorScorer(
         if (!objective.accepts(vectors.size())) {
             throw invalid(vectors.size() + " vectors do not suit " + objective);
         }
-        long bytes = vectors.stream().mapToLong(QueryVector::bytes).sum();
-        if (bytes > BYTES_MAX) {
-            throw invalid("the vectors have " + bytes + " bytes, but the limit is " + BYTES_MAX);
-        }
+        requireBytes(vectors);
         for (QueryVector vector : vectors) validate(vector, vectors.getFirst());
     }
 
@@ -67,6 +64,13 @@ public record VectorScorer(
     public static void requireCount(int vectors) {
         if (vectors < 1 || vectors > VECTORS_MAX)
             throw invalid("expected 1 to " + VECTORS_MAX + " vectors, got " + vectors);
+    }
+
+    /** Like {@link #requireCount}, for the total size of the query vectors. */
+    public static void requireBytes(List<QueryVector> vectors) {
+        long bytes = vectors.stream().mapToLong(QueryVector::bytes).sum();
+        if (bytes > BYTES_MAX)
+            throw invalid("the vectors have " + bytes + " bytes, but the limit is " + BYTES_MAX);
     }
 
     /** Returns the dimension of the dense vectors or multivectors, or 0 for sparse vectors. */
@@ -88,7 +92,7 @@ public record VectorScorer(
      */
     public void requireFits(@Nullable VectorField definition, int mainDimension) {
         if (vectors.getFirst() instanceof QueryVector.Sparse) return;
-        boolean multivectors = false;
+        boolean multivectors = definition != null && definition.multivector();
         if (multivectors != vectors.getFirst() instanceof QueryVector.Multi) {
             throw invalid(
                     "the vector field '%s' requires %s"

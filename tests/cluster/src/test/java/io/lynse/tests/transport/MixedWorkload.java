@@ -48,6 +48,7 @@ final class MixedWorkload implements AutoCloseable {
         clients =
                 List.of(
                         client("/search", _ -> Map.of("vector", List.of(1, 1), "k", 3)),
+                        client("/score_search", _ -> Map.of("query", List.of(1, 1), "k", 3)),
                         client("/batch_search", _ -> Map.of("vectors", VECTORS, "k", 3)),
                         client(
                                 "/add",

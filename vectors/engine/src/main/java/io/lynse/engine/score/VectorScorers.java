@@ -108,7 +108,7 @@ public final class VectorScorers {
         return (_, part) -> {
             PartRows rows = part.rows();
             return (row, _) -> {
-                Vectors stored = rows.attachments(row).named(field.name());
+                Vectors stored = rows.multivector(row, field.name());
                 if (stored == null || !hasShapeOf(field, stored)) return Float.NaN;
                 for (int i = 0; i < queries.length; i++) {
                     similarities[i] =
