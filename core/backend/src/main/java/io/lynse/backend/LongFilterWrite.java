@@ -12,6 +12,7 @@ import io.lynse.model.TypedOperator;
 import io.lynse.model.WholeRow;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.page.WholeRowRequest;
 
 import java.util.List;
 
@@ -42,7 +43,9 @@ public record LongFilterWrite(
 
     /** Pages in id order, because a write does not move a row in that order. */
     public void run(int pageRowsMax, RequestMemory requestMemory, PageWrite write) {
-        int pageRows = Math.min(FIRST_PAGE_ROWS, pageRowsMax);
+        // A scan also returns the first row of the next page.
+        int rowsMax = Math.min(pageRowsMax, WholeRowRequest.Scan.LIMIT_MAX - 1);
+        int pageRows = Math.min(FIRST_PAGE_ROWS, rowsMax);
         RowId from = null;
         do {
             try (RequestMemory memory = requestMemory.sibling()) {
@@ -65,7 +68,7 @@ public record LongFilterWrite(
                     long _ = write.write(ids, where, memory);
                 }
                 long bytes = rows.stream().mapToLong(WholeRow::heapBytes).sum();
-                pageRows = Math.clamp(PAGE_BYTES * rows.size() / bytes, 1, pageRowsMax);
+                pageRows = Math.clamp(PAGE_BYTES * rows.size() / bytes, 1, rowsMax);
             }
         } while (from != null);
     }

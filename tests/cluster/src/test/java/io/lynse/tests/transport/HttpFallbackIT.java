@@ -170,6 +170,9 @@ class HttpFallbackIT {
                 assertThat(head.at("/0/" + position).valueStream().map(JsonNode::asInt).toList())
                         .isEqualTo(vector);
             }
+            String longFilter = "has_id(7" + (",'" + "x".repeat(1_000) + "'").repeat(5_000) + ")";
+            assertThat(cluster.api.call("/count", with("where", longFilter)).path("count").asInt())
+                    .isOne();
             assertThat(transport()).isEqualTo("http");
         } finally {
             cluster.grpcProxy.heal(FailureMode.RESET);

@@ -12,7 +12,9 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Names;
 import io.lynse.model.RowBatch;
 import io.lynse.model.change.RowChangeRules;
@@ -203,9 +205,9 @@ public final class EntryDecoder {
                 yield withWriteId(
                         new VectorOperation.ChangeSavedObject(entry.change()), entry.writeId());
             }
-            case PUT_ROWS, PUT_ROWS_V2 -> changeRows(RowChangeWire.parsePut(payload));
-            case PATCH_ROWS, PATCH_ROWS_V2 -> changeRows(RowChangeWire.parsePatch(payload));
-            case CHANGE_ROWS -> changeRows(RowChangeWire.parseSequence(payload));
+            case PUT_ROWS, PUT_ROWS_V2 -> changeRows(type, RowChangeWire.parsePut(payload));
+            case PATCH_ROWS, PATCH_ROWS_V2 -> changeRows(type, RowChangeWire.parsePatch(payload));
+            case CHANGE_ROWS -> changeRows(type, RowChangeWire.parseSequence(payload));
             case APPEND_EVENTS,
                     DELETE_EVENTS,
                     REPLACE_REMOTE_BLOCK,
@@ -277,7 +279,16 @@ public final class EntryDecoder {
                 rows.head().getStamps().getClock());
     }
 
-    private static DecodedEntry changeRows(RowChangeWire.Entry entry) {
+    private static DecodedEntry changeRows(EntryType type, RowChangeWire.Entry entry) {
+        // An older coordinator does not check that every member can apply a newer filter.
+        if ((type == EntryType.PUT_ROWS || type == EntryType.PATCH_ROWS)
+                && entry.change().where() instanceof Condition where
+                && where.formatLevel() >= FormatLevel.SCORERS) {
+            throw invalid(
+                    "where",
+                    "Invalid argument: a write with this filter needs a newer coordinator; upgrade"
+                            + " the coordinator");
+        }
         // The collection's element type is known only when the entry is applied.
         RowChangeRules.check(entry.change(), ElementType.FLOAT32);
         return new DecodedEntry(
