@@ -89,7 +89,7 @@ final class SizeLimits {
         long mainBytes = main == null ? 0 : (long) main.length * componentBytes;
         return new SizeSample.Totals(
                 1,
-                mainBytes + row.attachments().length(),
+                mainBytes + row.attachments().completeLength(),
                 row.fields().isEmpty() ? 0 : row.fields().encoded().length);
     }
 

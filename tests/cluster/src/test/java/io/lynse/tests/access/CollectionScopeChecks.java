@@ -14,6 +14,7 @@ import io.lynse.http.routetable.Trait;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.inprocess.Server;
+import io.qdrant.client.grpc.SnapshotsService.ListSnapshotsRequest;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,8 +54,9 @@ final class CollectionScopeChecks {
         checks.checkDatabaseOperations();
         try (var grpc = QdrantChannel.at(grpcPort)) {
             checks.checkQdrantRoutes(grpc);
+            checks.checkIndirectAccess();
+            checks.checkQdrantSnapshots(grpc);
         }
-        checks.checkIndirectAccess();
         assertThat(checks.hiddenState()).isEqualTo(before).contains(SECRET);
     }
 
@@ -113,8 +115,10 @@ final class CollectionScopeChecks {
                         "POST /create_database {'database_name': '$', 'drop_if_exists': true}",
                         "POST /snapshot_database {'database_name': '$', 'snapshot_path': 'all'}",
                         "POST /restore_database {'database_name': '$', 'snapshot_path': 'all',"
-                            + " 'overwrite': true}",
+                                + " 'overwrite': true}",
                         "GET /metrics")) expectRefusal(tenant, line);
+        for (String path : List.of("/metrics", "/telemetry", "/cluster/telemetry"))
+            expectRefusal(rest.withKey(TENANT), "GET " + path);
         send(tenant, "POST /create_database {'database_name': '$'}", OWN).orFail("open");
     }
 
@@ -140,7 +144,7 @@ final class CollectionScopeChecks {
         send(
                         keyed,
                         "PUT /collections/items/points {'points': [{'id': 7, 'vector': [1, 0],"
-                            + " 'payload': {'g': 7}}]}",
+                                + " 'payload': {'g': 7}}]}",
                         OWN)
                 .orFail("upsert");
         String toOwn = ", 'collection_name': 'items'";
@@ -163,9 +167,9 @@ final class CollectionScopeChecks {
                     List.of(
                             "POST /collections/NAME/points/scroll {}",
                             "POST /collections/items/points/query {'query': 7, 'lookup_from':"
-                                + " {'collection': 'NAME'}}",
+                                    + " {'collection': 'NAME'}}",
                             "POST /collections/items/points/query/groups {'query': [1, 0],"
-                                + " 'group_by': 'g', 'with_lookup': 'NAME'}"))
+                                    + " 'group_by': 'g', 'with_lookup': 'NAME'}"))
                 expectRefusal(keyed, line.replace("NAME", name));
         }
         assertThat(send(tenant, "POST /head {~}", "own-link").text()).doesNotContain(HIDDEN);
@@ -186,6 +190,46 @@ final class CollectionScopeChecks {
         expectOnlyOwnNames(keyed, "GET /collections");
         expectOnlyOwnNames(keyed, "GET /aliases");
         expectOnlyOwnNames(keyed, "GET /collections/items/aliases");
+    }
+
+    private void checkQdrantSnapshots(QdrantChannel grpc) {
+        Api keyed = rest.withKey(TENANT);
+        String file = createSnapshot(rest.withKey(UNLIMITED), HIDDEN);
+        for (String line :
+                List.of(
+                        "GET /collections/$/snapshots",
+                        "POST /collections/$/snapshots",
+                        "GET /collections/$/snapshots/FILE",
+                        "DELETE /collections/$/snapshots/FILE",
+                        "POST /collections/$/snapshots/upload",
+                        "PUT /collections/$/snapshots/recover {'location': 'file:///FILE'}",
+                        "PUT /collections/items/snapshots/recover {'location':"
+                            + " 'file:///$/FILE'}")) {
+            ScopeRequest request = ScopeRequest.parse(line.replace("FILE", file));
+            expectSameRefusal(keyed, request.fill(HIDDEN, "", ""), request.fill(ABSENT, "", ""));
+        }
+        // The three requests have the collection's name in the same field.
+        byte[] message =
+                ListSnapshotsRequest.newBuilder().setCollectionName(HIDDEN).build().toByteArray();
+        for (String method : List.of("Create", "List", "Delete")) {
+            assertThat(grpc.status("qdrant.Snapshots/" + method, TENANT, message))
+                    .as(method)
+                    .isEqualTo(Status.Code.PERMISSION_DENIED);
+        }
+        assertThat(send(keyed, "GET /collections/items/snapshots/" + file, OWN).status())
+                .isEqualTo(404);
+
+        String location = "{'location': 'file:///items/" + createSnapshot(keyed, OWN) + "'}";
+        send(keyed, "PUT /collections/own-copy/snapshots/recover " + location, OWN)
+                .orFail("recover");
+    }
+
+    private static String createSnapshot(Api api, String collection) {
+        return send(api, "POST /collections/" + collection + "/snapshots", collection)
+                .orFail("snapshot")
+                .json()
+                .at("/result/name")
+                .asString();
     }
 
     private static void expectOnlyOwnNames(Api api, String line) {

@@ -109,6 +109,21 @@ class StrictModeIT {
     }
 
     @Test
+    void theVectorSizeIncludesMultivectors() throws IOException {
+        send(
+                        "PUT",
+                        "strict-multi",
+                        "{'vectors': {'size': 2, 'distance': 'Dot', 'multivector_config':"
+                            + " {'comparator': 'max_sim'}}}")
+                .orFail("create");
+        change("strict-multi", "'enabled': true, 'max_collection_vector_size_bytes': 1000");
+        String points = "{'points': [{'id': 1, 'vector': [" + "[1, 2], ".repeat(200) + "[3, 4]]}]}";
+
+        send("PUT", "strict-multi/points", points).orFail("fill");
+        assertRejected(send("PUT", "strict-multi/points", points), 400, "Max vector storage size");
+    }
+
+    @Test
     void aRateLimitSaysWhetherARetryCanSucceed() throws IOException {
         create("strict-rate", "'max_timeout': 9");
         upsert("strict-rate", 0, 3, "Oslo").orFail("upsert");
