@@ -1,5 +1,6 @@
 package io.lynse.snapshots;
 
+import io.lynse.memory.MemoryPlan;
 import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.RowAttachments;
@@ -53,7 +54,7 @@ final class SnapshotDataFile implements CollectionSource {
 
     /** An uploaded file must not exhaust the heap. No write accepts a larger value. */
     private static final long VALUE_BYTES_MAX =
-            Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4);
+            Math.min(Integer.MAX_VALUE, MemoryPlan.ofThisProcess().heapBytes() / 4);
 
     private final SnapshotLocation source;
     private final SnapshotManifest.Member member;

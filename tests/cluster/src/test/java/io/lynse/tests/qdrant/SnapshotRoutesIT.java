@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.UnknownFieldSet;
+
 import io.grpc.Status;
 import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
@@ -284,12 +286,14 @@ class SnapshotRoutesIT {
         byte[] collection =
                 CreateSnapshotRequest.newBuilder()
                         .setCollectionName("foreign")
+                        .setUnknownFields(waitField(2))
                         .build()
                         .toByteArray();
         byte[] snapshot =
                 DeleteSnapshotRequest.newBuilder()
                         .setCollectionName("foreign")
                         .setSnapshotName(name)
+                        .setUnknownFields(waitField(3))
                         .build()
                         .toByteArray();
         try (var grpc = QdrantChannel.at(grpcPort)) {
@@ -358,6 +362,11 @@ class SnapshotRoutesIT {
             assertThat(call(second, "GET /collections/own/snapshots", "")).isEmpty();
         }
         assertNoTemporaryFiles(home);
+    }
+
+    /** Returns the field {@code wait} of clients that are newer than the server's messages. */
+    private static UnknownFieldSet waitField(int number) {
+        return UnknownFieldSet.newBuilder().mergeVarintField(number, 1).build();
     }
 
     private static Api api(int port) {
