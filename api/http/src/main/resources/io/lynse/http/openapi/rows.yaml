@@ -55,6 +55,7 @@ Writes:
         set_path~:
           description: The nested object that set changes, as a KeyPath.
           anyOf: [string|null, {type: array, items: string, minItems: 1, maxItems: 64}]
+        changes~: {type: array, nullable: true, items: object, description: 'One object per id, with its own overwrite, unset, set and set_path. Cannot be combined with those keys.', example: [{set: {year: 2025}}]}
         vectors~: {type: array, nullable: true, items: Vector, minItems: 1, maxItems: $MAX_BATCH, example: [[1, 0]]}
         attachments~: *attachments
         where~: WriteFilter

@@ -22,6 +22,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.qdrant.api.Operation;
 import io.lynse.qdrant.model.QdrantErrors;
+import io.lynse.qdrant.snapshot.Snapshots;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -124,6 +125,7 @@ final class GrpcPort extends QdrantPort {
 
     /** Without a field of a newer client, a request could mean something else. */
     private static void refuseField(Descriptor type, int number) {
+        if (Snapshots.isWaitField(type, number)) return;
         throw QdrantErrors.unsupported(
                 "field "
                         + number
