@@ -279,7 +279,13 @@ class StandaloneAttachmentsIT {
             assertThat(
                             backend.vectorFields()
                                     .weighSparse(
-                                            NAME, "terms", sparse(1), memory, reading, deadline())
+                                            NAME,
+                                            "terms",
+                                            sparse(1),
+                                            null,
+                                            memory,
+                                            reading,
+                                            deadline())
                                     .value(0))
                     .isCloseTo(idf, within(1e-6f));
             assertThat(searchNamed("other", SparseWeighting.IDF).size()).isZero();

@@ -165,14 +165,15 @@ final class CollectionReader {
             CollectionId id,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             Deadline deadline) {
         return views.readMatching(
                 id,
-                null,
+                corpus,
                 memory,
                 deadline,
-                rows -> sparse.statistics(rows.view(), field, query, memory, deadline));
+                rows -> sparse.statistics(rows, field, query, memory, deadline));
     }
 
     TextStatistics textStatistics(

@@ -14,6 +14,7 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
@@ -128,11 +129,20 @@ final class SearchController {
             @AllowsPartial ReadContext readContext,
             Deadline deadline) {
         CollectionName name = body.collection();
-        SparseVector vector = body.sparseVector("vector");
+        SparseVector given = body.sparseVector("vector");
+        Condition corpus = SearchJson.idfCorpus(body);
         SparseWeighting weighting =
-                body.flag("idf", false) ? SparseWeighting.IDF : SparseWeighting.NONE;
+                corpus == null && body.flag("idf", false)
+                        ? SparseWeighting.IDF
+                        : SparseWeighting.NONE;
         var window = HitWindow.of(context.limits(), body);
         Query.Options options = SearchJson.options(body, window.end());
+        SparseVector vector =
+                corpus == null
+                        ? given
+                        : backend.vectorFields()
+                                .weighSparse(
+                                        name, null, given, corpus, memory, readContext, deadline);
         Hits hits =
                 run(
                         window,

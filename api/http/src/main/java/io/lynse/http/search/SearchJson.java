@@ -5,9 +5,12 @@ import io.lynse.http.codec.JsonOut;
 import io.lynse.http.route.HitWindow;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.RouteContext;
+import io.lynse.model.Condition;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.text.TextQuery;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
@@ -76,5 +79,13 @@ final class SearchJson {
                         : List.of());
         items.put("index", index);
         return items;
+    }
+
+    /** Returns the filter of the rows that IDF weights count, or null for all rows. */
+    static @Nullable Condition idfCorpus(JsonObject body) {
+        Condition corpus = RequestValues.condition(body.textOrNull("idf_where"));
+        if (corpus != null && !body.flag("idf", false))
+            throw RouteContext.invalid("idf_where", "Invalid argument: idf_where requires idf");
+        return corpus;
     }
 }

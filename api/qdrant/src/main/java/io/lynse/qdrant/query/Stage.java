@@ -12,26 +12,34 @@ import java.util.function.IntUnaryOperator;
  *
  * @param where the filter, which also applies to all prefetches below this stage
  * @param limit the maximum number of results. At the root, it includes the offset.
+ * @param idfCorpus selects the points that this stage's IDF weights count, or null for all
  */
 record Stage(
         Scoring scoring,
         List<Stage> prefetches,
         @Nullable Condition where,
         int limit,
-        @Nullable Float threshold) {
+        @Nullable Float threshold,
+        @Nullable Condition idfCorpus) {
     Stage {
         prefetches = List.copyOf(prefetches);
     }
 
     Stage withLimit(int other) {
-        return new Stage(scoring, prefetches, where, other, threshold);
+        return new Stage(scoring, prefetches, where, other, threshold, idfCorpus);
     }
 
     /** Returns this stage with a further filter. */
     Stage and(@Nullable Condition other) {
         return other == null
                 ? this
-                : new Stage(scoring, prefetches, Conditions.and(where, other), limit, threshold);
+                : new Stage(
+                        scoring,
+                        prefetches,
+                        Conditions.and(where, other),
+                        limit,
+                        threshold,
+                        idfCorpus);
     }
 
     /** Returns this stage with other limits for its prefetches at every level. */
@@ -43,6 +51,6 @@ record Stage(
                                         each.withPrefetchLimits(change)
                                                 .withLimit(change.applyAsInt(each.limit)))
                         .toList();
-        return new Stage(scoring, changed, where, limit, threshold);
+        return new Stage(scoring, changed, where, limit, threshold, idfCorpus);
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.tests.qdrant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Text indexes and BM25 documents. The JSON in this class has single quotes. */
+/** Text indexes, BM25 documents and IDF weights. The JSON in this class has single quotes. */
 @ExtendWith(SharedServers.class)
 class TextIndexesIT {
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -170,6 +171,65 @@ class TextIndexesIT {
                                 .at("/params/items/ids"))
                 .hasToString("[1]");
         assertRefused(send(api, "POST", "/search", search.replace("stemmer", "stem")), "stem=");
+    }
+
+    @Test
+    void idfCountsOnlyTheCorpus() throws IOException {
+        load();
+        for (int id = 0; id < 4; id++)
+            call(
+                    "PUT",
+                    "/points/vectors",
+                    point(id, "{'indices':[%d],'values':[1]}".formatted(id / 3)));
+        String query =
+                "{'using':'words','query':{'indices':[0],'values':[1]},'params':{'idf':{'corpus':{'must':[{'has_id':[2,3,4]}]}}}";
+
+        // The corpus has two vectors, and one of them has the index. A prefetch leads to a scorer.
+        for (String rest : List.of("}", ",'prefetch':{'filter':{'must':[{'has_id':[0,1,2]}]}}}")) {
+            assertThat(call("POST", "/points/query", query + rest).get("points"))
+                    .hasSize(3)
+                    .allSatisfy(
+                            point ->
+                                    assertThat(point.get("score").asDouble())
+                                            .isCloseTo(Math.log(2), within(1e-6)));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theNativeApiHasAnIdfCorpus(Layout layout, SharedLayouts layouts) throws IOException {
+        Api api = layouts.server(layout).api();
+        api.call("/create_database", Map.of("database_name", "idf_corpus"));
+        String name = "{'database_name':'idf_corpus','collection_name':'notes',";
+        send(api, "POST", "/required_collection", name + "'dim':1}").orFail("create");
+        send(api, "POST", "/add", name + "'ids':[1,2,3],'vectors':[[1],[1],[1]]}").orFail("add");
+        String vector = "{'indices':[7],'values':[1]}";
+        String vectors = String.join(",", vector, vector, "{'indices':[8],'values':[1]}");
+        send(
+                        api,
+                        "POST",
+                        "/add_sparse_vectors",
+                        name + "'ids':[1,2,3],'vectors':[" + vectors + "]}")
+                .orFail("attach");
+        Map<String, String> queryKeys =
+                Map.of("/sparse_search", "vector", "/score_search", "query");
+
+        for (boolean flushed : List.of(false, true)) {
+            if (flushed)
+                api.call(
+                        "/checkpoint",
+                        Map.of("database_name", "idf_corpus", "collection_name", "notes"));
+            for (String route : queryKeys.keySet()) {
+                String search =
+                        "%s'%s':%s,'idf_where':'has_id(2,3)','idf':"
+                                .formatted(name, queryKeys.get(route), vector);
+                JsonNode found = send(api, "POST", route, search + "true}").orFail(route).json();
+                assertThat(found.at("/params/items/ids/0").asInt()).isOne();
+                assertThat(found.at("/params/items/scores/0").asDouble())
+                        .isCloseTo(Math.log(2), within(1e-6));
+                assertRefused(send(api, "POST", route, search + "false}"), "idf_where");
+            }
+        }
     }
 
     private void load() throws IOException {

@@ -311,8 +311,15 @@ class AttachmentCallsIT {
                                         read, COLLECTION, null, sparse(2), TOP, memory, deadline())
                                 .scores())
                 .containsExactly(6, 4);
-        assertThat(searches.sparseStatistics(read, COLLECTION, null, sparse(2), memory, deadline()))
+        assertThat(
+                        searches.sparseStatistics(
+                                read, COLLECTION, null, sparse(2), null, memory, deadline()))
                 .isEqualTo(new SparseStatistics(2, List.of(2L)));
+        var corpus = new Condition("n < 3");
+        assertThat(
+                        searches.sparseStatistics(
+                                read, COLLECTION, null, sparse(2), corpus, memory, deadline()))
+                .isEqualTo(new SparseStatistics(1, List.of(1L)));
         assertThat(
                         searches.searchSparse(
                                         read,
@@ -330,6 +337,7 @@ class AttachmentCallsIT {
                                 COLLECTION,
                                 "other",
                                 SparseVector.keepingZeros(new long[] {7}, new float[1]),
+                                null,
                                 memory,
                                 deadline()))
                 .isEqualTo(new SparseStatistics(0, List.of(0L)));

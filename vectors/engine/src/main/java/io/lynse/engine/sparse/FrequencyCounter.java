@@ -10,6 +10,7 @@ import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 
 import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -32,38 +33,44 @@ final class FrequencyCounter {
     /**
      * Counts the live rows of a segment with its indexes, which also contain the other rows.
      *
+     * @param corpus the rows that count if they are live, or null for all
      * @param sparseRows the rows that have a sparse vector
      */
-    void addIndexed(SegmentView segment, InvertedIndex index, FixedBitSet sparseRows) {
-        boolean allLive = segment.isAllLive();
-        if (allLive) {
+    void addIndexed(
+            SegmentView segment,
+            @Nullable FixedBitSet corpus,
+            InvertedIndex index,
+            FixedBitSet sparseRows) {
+        boolean allCount = corpus == null && segment.isAllLive();
+        if (allCount) {
             rows += sparseRows.cardinality();
         } else {
             timer.spend(segment.size());
             for (int row = 0; row < segment.size(); row++) {
-                if (sparseRows.get(row) && segment.isLive(row)) rows++;
+                if (sparseRows.get(row) && counts(segment, corpus, row)) rows++;
             }
         }
         for (int i = 0; i < indices.length; i++) {
             int term = index.find(SparseIndexKey.term(indices[i]));
             if (term == TermDictionary.ABSENT) continue;
             int postings = index.end(term) - index.start(term);
-            if (allLive) {
+            if (allCount) {
                 frequencies[i] += postings;
                 continue;
             }
             timer.spend(postings);
             for (int position = index.start(term); position < index.end(term); position++) {
-                if (segment.isLive(index.row(position))) frequencies[i]++;
+                if (counts(segment, corpus, index.row(position))) frequencies[i]++;
             }
         }
     }
 
     /** Counts the live rows of a part by reading their vectors. */
-    void addScanned(ViewPart part, SparseField field) throws IOException {
+    void addScanned(ViewPart part, @Nullable FixedBitSet corpus, SparseField field)
+            throws IOException {
         PartRows reader = part.rows();
         for (int row = 0; row < part.size(); row++) {
-            if (!part.isLive(row)) continue;
+            if (!counts(part, corpus, row)) continue;
             SparseVector vector = field.of(reader.attachments(row));
             timer.spend(1 + vector.size());
             if (vector.size() > 0) rows++;
@@ -72,6 +79,10 @@ final class FrequencyCounter {
                 if (match >= 0) frequencies[match]++;
             }
         }
+    }
+
+    private static boolean counts(ViewPart part, @Nullable FixedBitSet corpus, int row) {
+        return (corpus == null || corpus.get(row)) && part.isLive(row);
     }
 
     SparseStatistics statistics() {

@@ -94,11 +94,11 @@ public final class SparseSearcher {
     }
 
     /**
-     * Returns the document frequencies of the query's indices among all live rows. It has the same
-     * requirements and errors as {@link #search}.
+     * Returns the document frequencies of the query's indices among the live rows of a corpus. It
+     * has the same requirements and errors as {@link #search}.
      */
     public SparseStatistics statistics(
-            ReadView view,
+            FilteredRows corpus,
             @Nullable String name,
             SparseVector query,
             RequestMemory memory,
@@ -108,7 +108,9 @@ public final class SparseSearcher {
         var field = new SparseField(name);
         memory.countHeap(COMPONENT_BYTES * query.size());
         var counter = new FrequencyCounter(query, new WorkTimer(deadline));
-        for (ViewPart part : view.parts()) {
+        List<ViewPart> parts = corpus.view().parts();
+        for (int i = 0; i < parts.size(); i++) {
+            ViewPart part = parts.get(i);
             if (!part.mayHoldAttachments()) continue;
             if (part instanceof SegmentView segment) {
                 InvertedIndex index =
@@ -118,11 +120,11 @@ public final class SparseSearcher {
                                 ? null
                                 : cache.getOrBuild(segment, new SparseRowsKey(field), deadline);
                 if (index != null && sparseRows != null) {
-                    counter.addIndexed(segment, index, sparseRows);
+                    counter.addIndexed(segment, corpus.selected(i), index, sparseRows);
                     continue;
                 }
             }
-            counter.addScanned(part, field);
+            counter.addScanned(part, corpus.selected(i), field);
         }
         return counter.statistics();
     }
