@@ -502,6 +502,7 @@ public final class InMemoryDatabases
             CollectionName name,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {

@@ -3,6 +3,7 @@ package io.lynse.backend;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.IdempotencyKey;
@@ -105,11 +106,14 @@ public interface VectorFieldOperations {
     /**
      * Returns the query multiplied by the IDF weights of a sparse vector. Throws the same errors as
      * a search with IDF.
+     *
+     * @param corpus selects the rows that the weights count, or null for all
      */
     SparseVector weighSparse(
             CollectionName name,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline);

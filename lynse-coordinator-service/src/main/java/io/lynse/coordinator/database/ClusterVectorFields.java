@@ -10,6 +10,7 @@ import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.write.AttachmentWriteService;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
@@ -166,12 +167,14 @@ record ClusterVectorFields(
             CollectionName name,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {
         return catalog.withCollection(
                 name,
                 collection ->
-                        searches.weighSparse(collection, field, query, memory, reading, deadline));
+                        searches.weighSparse(
+                                collection, field, query, corpus, memory, reading, deadline));
     }
 }

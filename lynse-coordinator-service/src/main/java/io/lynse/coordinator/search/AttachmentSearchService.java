@@ -9,6 +9,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
@@ -125,7 +126,7 @@ public final class AttachmentSearchService {
         if (weighting == SparseWeighting.NONE) {
             return searchSparse(search, collection.table().groups(), field, query, options);
         }
-        GroupResponses<SparseStatistics> statistics = sparseStatistics(search, field, query);
+        GroupResponses<SparseStatistics> statistics = sparseStatistics(search, field, query, null);
         // A group that missed the first step is not part of the statistics, so it is not scored.
         return searchSparse(
                 search, statistics.groups(), field, applyIdf(statistics, query), options);
@@ -136,11 +137,13 @@ public final class AttachmentSearchService {
             CollectionImage collection,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             ReadContext context,
             Deadline deadline) {
         return applyIdf(
-                sparseStatistics(new Search(collection, memory, context, deadline), field, query),
+                sparseStatistics(
+                        new Search(collection, memory, context, deadline), field, query, corpus),
                 query);
     }
 
@@ -153,10 +156,10 @@ public final class AttachmentSearchService {
     }
 
     private static GroupResponses<SparseStatistics> sparseStatistics(
-            Search search, @Nullable String field, SparseVector query) {
+            Search search, @Nullable String field, SparseVector query, @Nullable Condition corpus) {
         return search.on(
                 search.collection.table().groups(),
-                FormatLevel.ROW_CHANGES,
+                corpus == null ? FormatLevel.ROW_CHANGES : FormatLevel.SCORERS,
                 (node, fence, attempt) ->
                         node.searches()
                                 .sparseStatistics(
@@ -164,6 +167,7 @@ public final class AttachmentSearchService {
                                         search.collection.id(),
                                         field,
                                         query,
+                                        corpus,
                                         search.memory,
                                         attempt));
     }

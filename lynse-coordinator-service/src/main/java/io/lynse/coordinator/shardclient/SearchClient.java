@@ -4,6 +4,7 @@ import com.google.protobuf.Parser;
 
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
@@ -97,26 +98,30 @@ public final class SearchClient {
     /**
      * Returns the document frequencies of a sparse query's indices in the member's shard group. The
      * member must support {@link io.lynse.model.FormatLevel#ROW_CHANGES}.
+     *
+     * @param corpus selects the rows that count. It has its own call, which an older member
+     *     rejects.
      */
     public SparseStatistics sparseStatistics(
             ReadFence fence,
             CollectionId collection,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             Deadline deadline) {
+        var options = SearchOptions.newBuilder().setCollectionId(collection.value());
+        if (corpus != null) options.setWhere(corpus.text());
         var request =
-                new BulkMessage(
-                        sparseRequest(fence, field, query)
-                                .setOptions(
-                                        SearchOptions.newBuilder()
-                                                .setCollectionId(collection.value()))
-                                .build());
+                new BulkMessage(sparseRequest(fence, field, query).setOptions(options).build());
         SparseFrequencies reply =
                 receive(
                         () ->
                                 NodeCalls.exchange(
-                                        calls.stub(deadline).readSparseStatistics(),
+                                        corpus == null
+                                                ? calls.stub(deadline).readSparseStatistics()
+                                                : calls.stub(deadline)
+                                                        .readFilteredSparseStatistics(),
                                         request,
                                         memory),
                         SparseFrequencies.parser(),

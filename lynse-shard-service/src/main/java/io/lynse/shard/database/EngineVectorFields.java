@@ -9,6 +9,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.IdempotencyKey;
@@ -179,7 +180,8 @@ final class EngineVectorFields implements VectorFieldOperations {
                 switch (weighting) {
                     case NONE -> query;
                     case IDF ->
-                            engine.sparseStatistics(collection, field, query, memory, deadline)
+                            engine.sparseStatistics(
+                                            collection, field, query, null, memory, deadline)
                                     .applyIdf(query);
                 };
         return engine.searchSparse(collection, field, weighted, options, memory, deadline);
@@ -190,11 +192,13 @@ final class EngineVectorFields implements VectorFieldOperations {
             CollectionName name,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {
         membership.checkDirectRead(reading);
-        return engine.sparseStatistics(catalog.collectionId(name), field, query, memory, deadline)
+        return engine.sparseStatistics(
+                        catalog.collectionId(name), field, query, corpus, memory, deadline)
                 .applyIdf(query);
     }
 

@@ -5,6 +5,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.attachment.SparseVector;
@@ -61,12 +62,15 @@ record SearchHandlers(Engine engine, ReadCalls calls) {
         SparseVector vector =
                 Replies.decode(
                         "vector", () -> AttachedVectorWire.sparseKeepingZeros(request.getVector()));
+        SearchOptions options = request.getOptions();
+        Condition corpus = options.hasWhere() ? new Condition(options.getWhere()) : null;
         return new BulkMessage(
                 AttachedVectorWire.statistics(
                         engine.sparseStatistics(
                                 collection,
                                 field(request),
                                 vector,
+                                corpus,
                                 memory,
                                 Deadlines.untilCancelled())));
     }

@@ -327,6 +327,11 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     @Override
+    public StreamObserver<Chunk> readFilteredSparseStatistics(StreamObserver<Chunk> reply) {
+        return readSparseStatistics(reply);
+    }
+
+    @Override
     public StreamObserver<Chunk> scoreRows(StreamObserver<Chunk> reply) {
         return reads.exchange(reply, ScoreRowsRequest.parser(), searches::score);
     }

@@ -454,14 +454,17 @@ public final class Engine implements AutoCloseable {
     /**
      * Returns the document frequencies of a sparse query's indices on this node. Throws the same
      * errors as {@link #search}. Blocks.
+     *
+     * @param corpus selects the rows that count, or null for all
      */
     public SparseStatistics sparseStatistics(
             CollectionId id,
             @Nullable String field,
             SparseVector query,
+            @Nullable Condition corpus,
             RequestMemory memory,
             Deadline deadline) {
-        return dataset().reads.sparseStatistics(id, field, query, memory, deadline);
+        return dataset().reads.sparseStatistics(id, field, query, corpus, memory, deadline);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
@@ -96,8 +97,9 @@ final class ScoreController {
         String field = RequestValues.namedField(body.textOrNull("vector_field"));
         Metric metric =
                 vectors.getFirst() instanceof QueryVector.Sparse ? Metric.IP : metric(name, field);
+        Condition corpus = SearchJson.idfCorpus(body);
         if (body.flag("idf", false))
-            vectors = weigh(name, field, vectors, memory, reading, deadline);
+            vectors = weigh(name, field, vectors, corpus, memory, reading, deadline);
         return new VectorScorer(field, metric, vectors, inputs.objective());
     }
 
@@ -131,6 +133,7 @@ final class ScoreController {
             CollectionName name,
             @Nullable String field,
             List<QueryVector> vectors,
+            @Nullable Condition corpus,
             RequestMemory memory,
             ReadContext reading,
             Deadline deadline) {
@@ -141,7 +144,9 @@ final class ScoreController {
             weighted.add(
                     new QueryVector.Sparse(
                             backend.vectorFields()
-                                    .weighSparse(name, field, values, memory, reading, deadline)));
+                                    .weighSparse(
+                                            name, field, values, corpus, memory, reading,
+                                            deadline)));
         }
         return weighted;
     }

@@ -142,6 +142,7 @@ Search:
         <<: *topK
         vector: SparseVector
         idf: {type: boolean, default: false, description: Multiplies each query value by the inverse document frequency of its index in the collection.}
+        idf_where~: {type: string, description: Selects the rows that IDF weights count.}
       params: *ranked
     POST /score_search:
       summary: Rank rows by examples, by MaxSim or by a formula
@@ -159,6 +160,7 @@ Search:
         scores~: {type: array, items: [number|null], description: "For each earlier search, one score or null per id."}
         vector_field: *vectorField
         idf: {type: boolean, default: false, description: Weights sparse vectors by inverse document frequency.}
+        idf_where~: {type: string, description: Selects the rows that IDF weights count.}
         ids~: [Id]
       params: *ranked
     POST /hybrid_search:

@@ -124,7 +124,11 @@ final class Planner {
                         ? FilterTranslator.translate(request.getFilter(), schema)
                         : null,
                 limit,
-                request.hasScoreThreshold() ? Float.valueOf(request.getScoreThreshold()) : null);
+                request.hasScoreThreshold() ? Float.valueOf(request.getScoreThreshold()) : null,
+                request.getParams().getIdf().hasCorpus()
+                        ? FilterTranslator.translate(
+                                request.getParams().getIdf().getCorpus(), schema)
+                        : null);
     }
 
     private void validate(PrefetchQuery request) {
@@ -162,7 +166,6 @@ final class Planner {
     private static void validate(SearchParams params) {
         if (params.hasHnswEf())
             QdrantErrors.requireAtLeast("params.hnsw_ef", params.getHnswEf(), 1);
-        if (params.getIdf().hasCorpus()) throw QdrantErrors.unsupported("params.idf.corpus");
         if (params.getQuantization().hasOversampling()
                 && params.getQuantization().getOversampling() < 1) {
             throw QdrantErrors.validation(

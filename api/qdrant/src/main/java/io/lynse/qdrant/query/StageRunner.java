@@ -134,7 +134,7 @@ final class StageRunner {
             boolean withFields) {
         VectorSpace space = query.space();
         if (!sources.isEmpty() || space instanceof VectorSpace.Multi) {
-            Scorer scorer = scorer(space, List.of(query.vector()), new Objective.Nearest());
+            Scorer scorer = scorer(stage, space, List.of(query.vector()), new Objective.Nearest());
             List<Hit> hits =
                     score(scorer, stage, candidates(sources), limit, withFields).stream()
                             .map(hit -> hit.withScore(Scorers.nearestScore(space, hit.score())))
@@ -144,7 +144,10 @@ final class StageRunner {
         // A wider beam than the largest result would bypass --max-top-k.
         var approximate = new Query.Options(limit, withFields, bounded(query.beam()));
         Query.Options options = query.exact() ? approximate.exactly() : approximate;
-        return cut(search(query, options.where(stage.where())), stage.threshold(), space);
+        return cut(
+                search(query, stage.idfCorpus(), options.where(stage.where())),
+                stage.threshold(),
+                space);
     }
 
     /** Returns the results of the prefetches, or null if the stage has no prefetch. */
@@ -191,7 +194,10 @@ final class StageRunner {
         return hits;
     }
 
-    private List<Hit> search(Scoring.Nearest query, Query.Options options) {
+    private List<Hit> search(
+            Scoring.Nearest query, @Nullable Condition corpus, Query.Options options) {
+        VectorData vector =
+                corpus == null ? query.vector() : weigh(query.vector(), query.space(), corpus);
         Hits found =
                 switch (query.space()) {
                     case VectorSpace.Dense dense ->
@@ -206,8 +212,10 @@ final class StageRunner {
                                     .searchSparse(
                                             schema.name(),
                                             name,
-                                            ((VectorData.Sparse) query.vector()).values(),
-                                            idf ? SparseWeighting.IDF : SparseWeighting.NONE,
+                                            ((VectorData.Sparse) vector).values(),
+                                            idf && corpus == null
+                                                    ? SparseWeighting.IDF
+                                                    : SparseWeighting.NONE,
                                             options,
                                             call.memory(),
                                             call.reading(),
@@ -297,7 +305,7 @@ final class StageRunner {
             List<List<Hit>> sources,
             int limit,
             boolean withFields) {
-        Scorer scorer = scorer(query.space(), query.vectors(), query.objective());
+        Scorer scorer = scorer(stage, query.space(), query.vectors(), query.objective());
         List<Hit> hits = score(scorer, stage, candidates(sources), limit, withFields);
         // Qdrant compares the threshold in the order of the distance, even for these scores.
         return cut(hits, stage.threshold(), query.space());
@@ -315,12 +323,15 @@ final class StageRunner {
         }
     }
 
-    private Scorer scorer(VectorSpace space, List<VectorData> vectors, Objective objective) {
+    private Scorer scorer(
+            Stage stage, VectorSpace space, List<VectorData> vectors, Objective objective) {
         return Scorers.of(
-                space, vectors.stream().map(vector -> weigh(vector, space)).toList(), objective);
+                space,
+                vectors.stream().map(vector -> weigh(vector, space, stage.idfCorpus())).toList(),
+                objective);
     }
 
-    private VectorData weigh(VectorData vector, VectorSpace space) {
+    private VectorData weigh(VectorData vector, VectorSpace space, @Nullable Condition corpus) {
         if (!(space instanceof VectorSpace.Sparse(String name, boolean idf) && idf)) return vector;
         return new VectorData.Sparse(
                 backend.vectorFields()
@@ -328,6 +339,7 @@ final class StageRunner {
                                 schema.name(),
                                 name,
                                 ((VectorData.Sparse) vector).values(),
+                                corpus,
                                 call.memory(),
                                 call.reading(),
                                 call.deadline()));

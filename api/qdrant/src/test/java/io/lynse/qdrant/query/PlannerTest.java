@@ -59,7 +59,8 @@ class PlannerTest {
 
     @Test
     void anEmptyRequestReturnsTenPointsById() {
-        assertThat(plan("")).isEqualTo(new Stage(new Scoring.ById(), List.of(), null, 10, null));
+        assertThat(plan(""))
+                .isEqualTo(new Stage(new Scoring.ById(), List.of(), null, 10, null, null));
     }
 
     @Test
