@@ -371,17 +371,20 @@ public final class QdrantApi {
         operations.put(name, new Operation(name, access, Set.of(traits), prototype, checked));
     }
 
+    /** A refusal depends on neither the request nor its collection, so it skips their checks. */
     private void refuse(String feature, String... methods) {
         for (String method : methods) {
-            // The static type avoids a cast to Empty: the REST port passes the method's own type.
-            Message anyRequest = Empty.getDefaultInstance();
-            add(
-                    method,
-                    Access.ANY,
-                    anyRequest,
-                    (_, _) -> {
-                        throw QdrantErrors.unsupported(feature);
-                    });
+            String name = "qdrant." + method;
+            operations.put(
+                    name,
+                    new Operation(
+                            name,
+                            Access.ANY,
+                            Set.of(),
+                            Empty.getDefaultInstance(),
+                            (_, _) -> {
+                                throw QdrantErrors.unsupported(feature);
+                            }));
         }
     }
 }
