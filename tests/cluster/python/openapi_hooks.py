@@ -14,6 +14,7 @@ import schemathesis
 NAMES = {"database_name": "shop", "collection_name": "items"}
 SEEDED = NAMES | {"field_name": "image", "group": "sg0"}
 VALID_NAME = re.compile(r"[A-Za-z0-9._-]{1,128}")
+VALID_COLLECTION_NAME = re.compile(r'[^<>:"/\\|?*\x00-\x1F]{1,255}')
 RETRY_SECONDS = 120
 
 # These routes can remove the seeded data, so the next route starts with a fresh copy.
@@ -64,7 +65,8 @@ def seed() -> None:
 def redirect(values: dict[str, Any]) -> None:
     """Substitutes the seeded names, and gives vectors and parallel arrays the lengths that the server requires."""
     for key, seeded in SEEDED.items():
-        if isinstance(values.get(key), str) and VALID_NAME.fullmatch(values[key]):
+        valid = VALID_COLLECTION_NAME if key == "collection_name" else VALID_NAME
+        if isinstance(values.get(key), str) and valid.fullmatch(values[key]):
             values[key] = seeded
     for vector in [values.get("vector"), *(values["vectors"] if isinstance(values.get("vectors"), list) else [])]:
         if isinstance(vector, list) and vector:

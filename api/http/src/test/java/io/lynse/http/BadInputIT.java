@@ -136,9 +136,9 @@ class BadInputIT {
                             "did you mean 'expire_after'?"),
                     arguments(
                             "/required_collection",
-                            "{\"database_name\":\"d\",\"collection_name\":\"a b\"}",
+                            "{\"database_name\":\"d\",\"collection_name\":\"a/b\"}",
                             400,
-                            "collection name may only contain"),
+                            "collection name cannot contain '/'"),
                     arguments(
                             "/required_collection",
                             "{" + C + ",\"dim\":-1}",

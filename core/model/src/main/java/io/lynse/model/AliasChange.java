@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Changes to the aliases of one database. The actions apply in order, and either all or none take
@@ -40,6 +41,22 @@ public record AliasChange(String database, List<AliasAction> actions) {
                                     + " elements, got "
                                     + actions.size()));
         }
+    }
+
+    /** Returns the {@link FormatLevel} that is needed to store this change. */
+    public int formatLevel() {
+        return actions.stream()
+                .flatMap(
+                        action ->
+                                switch (action) {
+                                    case AliasAction.Create create ->
+                                            Stream.of(create.alias(), create.collection());
+                                    case AliasAction.Delete delete -> Stream.of(delete.alias());
+                                    case AliasAction.Rename rename ->
+                                            Stream.of(rename.alias(), rename.newAlias());
+                                })
+                .mapToInt(Names::formatLevel)
+                .reduce(FormatLevel.ROW_CHANGES, Math::max);
     }
 
     /** Returns why the change is rejected, or empty if it can be applied. */

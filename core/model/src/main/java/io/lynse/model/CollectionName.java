@@ -8,6 +8,11 @@ public record CollectionName(String database, String collection) {
         collection = Names.collection(collection);
     }
 
+    /** Returns the {@link FormatLevel} that is needed to store this name. */
+    public int formatLevel() {
+        return Names.formatLevel(collection);
+    }
+
     @Override
     public String toString() {
         return database + "/" + collection;

@@ -45,12 +45,12 @@ public record EventOrigin(
 
     private static String checked(String index) throws InvalidIndexException {
         try {
-            return Names.collection(index);
+            return Names.stream(index);
         } catch (LynseException invalid) {
             throw new InvalidIndexException(
                     invalid.error()
                             .message()
-                            .replace("Invalid argument: collection name", "an index name"));
+                            .replace("Invalid argument: stream name", "an index name"));
         }
     }
 }

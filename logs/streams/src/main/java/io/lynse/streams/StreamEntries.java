@@ -221,7 +221,7 @@ public final class StreamEntries {
 
     private static String streamName(String name) {
         try {
-            return Names.collection(name);
+            return Names.stream(name);
         } catch (LynseException invalid) {
             throw new LynseException(
                     LynseError.invalid(

@@ -33,8 +33,9 @@ final class RestoreMarker {
     static RestoreMarker ofCollection(CatalogOperations catalog, CollectionName target) {
         String prefix = target.collection();
         if (prefix.length() > PREFIX_LENGTH_MAX) {
-            prefix =
-                    prefix.substring(0, PREFIX_LENGTH_MAX) + Integer.toHexString(prefix.hashCode());
+            boolean splitsPair = Character.isLowSurrogate(prefix.charAt(PREFIX_LENGTH_MAX));
+            int end = splitsPair ? PREFIX_LENGTH_MAX - 1 : PREFIX_LENGTH_MAX;
+            prefix = prefix.substring(0, end) + Integer.toHexString(prefix.hashCode());
         }
         return new RestoreMarker(
                 catalog, new CollectionName(target.database(), prefix + "-" + NAME));

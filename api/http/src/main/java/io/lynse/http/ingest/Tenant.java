@@ -29,7 +29,7 @@ public final class Tenant {
         String tenant = stream(request);
         if (tenant == null) return RequestOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
         try {
-            var _ = Names.collection(tenant);
+            var _ = Names.stream(tenant);
         } catch (LynseException invalid) {
             throw LogErrors.validation(
                     HEADER + " selects the stream, so it must be one valid index name: " + tenant);

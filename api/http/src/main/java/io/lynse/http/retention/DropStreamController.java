@@ -75,7 +75,7 @@ public final class DropStreamController {
     /** Uses the undecoded path, because Spring would shorten {@code a;b} to {@code a}. */
     private static String streamName(String path) {
         try {
-            return Names.collection(path.substring(path.lastIndexOf('/') + 1));
+            return Names.stream(path.substring(path.lastIndexOf('/') + 1));
         } catch (LynseException invalid) {
             throw new LynseException(
                     LynseError.invalid(

@@ -37,7 +37,7 @@ schemas:
   LogError: {error: {code: string, message: string, suggestion~: string}}
   Bytes: {type: string, format: binary}
   DatabaseName: &name {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: Cannot be a single dot or contain two consecutive dots., example: shop}
-  CollectionName: {<<: *name, example: items}
+  CollectionName: {type: string, pattern: '^[^<>:"/\\|?*\x00-\x1F]{1,255}$', description: Cannot be one or two dots. Surrounding whitespace is removed., example: items}
   Id:
     description: The integer 5 and the string "5" are different ids.
     anyOf: [{type: integer, format: int64, minimum: 0}, {type: string, minLength: 1, maxLength: 32765}]

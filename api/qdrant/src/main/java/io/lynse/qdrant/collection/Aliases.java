@@ -62,17 +62,25 @@ public final class Aliases {
         return CollectionChanges.result(true);
     }
 
+    /** The engine would trim the name, which then is another name in Qdrant. */
+    private static String exact(String field, String name) {
+        if (name.equals(name.strip())) return name;
+        throw QdrantErrors.validation(field, "a name cannot start or end with whitespace");
+    }
+
     private static AliasAction action(AliasOperations action) {
         return switch (action.getActionCase()) {
             case CREATE_ALIAS ->
                     new AliasAction.Create(
-                            action.getCreateAlias().getAliasName(),
-                            action.getCreateAlias().getCollectionName());
+                            exact("alias_name", action.getCreateAlias().getAliasName()),
+                            exact("collection_name", action.getCreateAlias().getCollectionName()));
             case RENAME_ALIAS ->
                     new AliasAction.Rename(
-                            action.getRenameAlias().getOldAliasName(),
-                            action.getRenameAlias().getNewAliasName());
-            case DELETE_ALIAS -> new AliasAction.Delete(action.getDeleteAlias().getAliasName());
+                            exact("old_alias_name", action.getRenameAlias().getOldAliasName()),
+                            exact("new_alias_name", action.getRenameAlias().getNewAliasName()));
+            case DELETE_ALIAS ->
+                    new AliasAction.Delete(
+                            exact("alias_name", action.getDeleteAlias().getAliasName()));
             case ACTION_NOT_SET -> throw QdrantErrors.wrongInput("actions: an action is empty");
         };
     }

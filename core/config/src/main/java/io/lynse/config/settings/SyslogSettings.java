@@ -127,7 +127,7 @@ public record SyslogSettings(
                     "--syslog-tcp and --syslog-tls-listen must differ: " + tcp);
         var _ = parseZone(defaultTimezone);
         try {
-            var _ = Names.collection(index);
+            var _ = Names.stream(index);
         } catch (LynseException invalid) {
             throw new IllegalArgumentException("--syslog-index: " + invalid.getMessage());
         }
