@@ -31,7 +31,10 @@ public final class FormatLevel {
      */
     public static final int LOG_LIFECYCLE = 6;
 
-    /** Also multivectors, scorers, and filters with value sets, polygons or analyzed text. */
+    /**
+     * Also multivectors, scorers, Unicode names of collections and aliases, and filters with value
+     * sets, polygons or analyzed text.
+     */
     public static final int SCORERS = 7;
 
     /** The level of this build. */

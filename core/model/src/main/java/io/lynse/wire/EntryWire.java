@@ -3,7 +3,9 @@ package io.lynse.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
@@ -171,9 +173,23 @@ public final class EntryWire {
                 : EntryType.DEFINE_VECTOR_FIELD_V2;
     }
 
+    /** Returns the type of the entry that creates a collection without fields. */
+    public static EntryType createCollectionType(CollectionName name) {
+        return name.formatLevel() < FormatLevel.SCORERS
+                ? EntryType.CREATE_COLLECTION
+                : EntryType.CREATE_COLLECTION_V2;
+    }
+
+    /** Returns the type of the entry that changes aliases. */
+    public static EntryType changeAliasesType(AliasChange change) {
+        return change.formatLevel() < FormatLevel.SCORERS
+                ? EntryType.CHANGE_ALIASES
+                : EntryType.CHANGE_ALIASES_V2;
+    }
+
     /** Returns the type of the entry that creates a collection together with its fields. */
-    public static EntryType defineCollectionType(List<VectorField> fields) {
-        return VectorField.formatLevel(fields) < FormatLevel.SCORERS
+    public static EntryType defineCollectionType(CollectionName name, List<VectorField> fields) {
+        return Math.max(name.formatLevel(), VectorField.formatLevel(fields)) < FormatLevel.SCORERS
                 ? EntryType.DEFINE_COLLECTION
                 : EntryType.DEFINE_COLLECTION_V2;
     }

@@ -141,6 +141,7 @@ public final class CollectionService {
         if (!dropIfExists) return open(name, spec, deadline);
         spec.requireValid(); // validate before the old collection is dropped
         requireShards(spec, deadline);
+        requireName(name, deadline);
         requireCurrentMetadata(deadline);
         boolean dropped = drop(name, deadline);
         try {
@@ -156,6 +157,7 @@ public final class CollectionService {
         var existing = catalog.find(name);
         if (existing.isPresent()) return checkElementType(existing.get(), spec);
         requireShards(spec, deadline);
+        requireName(name, deadline);
         requireCurrentMetadata(deadline);
         LeaseEpoch lease;
         try {
@@ -192,6 +194,7 @@ public final class CollectionService {
                         name,
                         definition);
         if (error.isPresent()) throw new LynseException(error.get());
+        requireName(name, deadline);
         requireCurrentMetadata(deadline);
         gate.requireEverywhere(
                 VectorField.formatLevel(definition.vectorFields()),
@@ -224,6 +227,12 @@ public final class CollectionService {
 
     public void requireFormatLevel(int level, Deadline deadline) {
         gate.requireEverywhere(level, deadline.atMost(PROPOSAL_TIMEOUT));
+    }
+
+    /** An older process cannot decode a name beyond the ASCII rule. */
+    private void requireName(CollectionName name, Deadline deadline) {
+        if (name.formatLevel() > FormatLevel.VECTORS)
+            requireFormatLevel(name.formatLevel(), deadline);
     }
 
     /** An older metadata owner would ignore the number of shards, and choose other groups. */
@@ -312,7 +321,7 @@ public final class CollectionService {
                 change.validationError(
                         image.aliasesOf(change.database()), name -> image.collection(name) != null);
         if (error.isPresent()) throw new LynseException(error.get());
-        gate.requireEverywhere(FormatLevel.ROW_CHANGES, within);
+        gate.requireEverywhere(change.formatLevel(), within);
         LeaderCommands.Result _ = propose(new Command.ChangeAliases(change), deadline);
     }
 

@@ -128,6 +128,11 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                 if (repair instanceof CatalogRepair.DefineVectorField(_, VectorField field)) {
                     gate.requireForEntries(field.formatLevel(), Set.of(group), deadline);
                 }
+                if (repair instanceof CatalogRepair.Create(CollectionImage collection)
+                        && collection.name().formatLevel() > FormatLevel.VECTORS) {
+                    gate.requireForEntries(
+                            collection.name().formatLevel(), Set.of(group), deadline);
+                }
                 schema.repair(group, entry(group, repair), lease, deadline);
             } catch (LynseException failed) {
                 // The listing is outdated; the next round lists again.

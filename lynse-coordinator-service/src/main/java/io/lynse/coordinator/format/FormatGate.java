@@ -238,7 +238,8 @@ public final class FormatGate {
             case FormatLevel.LOG_LIFECYCLE ->
                     "log deletion, retention rules, saved queries, lookup tables and text analysis";
             case FormatLevel.SCORERS ->
-                    "multivectors, scorers, and filters with value sets, polygons or analyzed text";
+                    "multivectors, scorers, Unicode names, and filters with value sets, polygons or"
+                            + " analyzed text";
             case FormatLevel.ROW_CHANGES ->
                     "row updates, typed filters, IDF weights, aliases and collection properties";
             default -> "text search, attached vectors, blobs and paged reads";

@@ -88,6 +88,7 @@ public final class OutgoingEntry {
     public boolean isCreate() {
         return type == EntryType.CREATE_DATABASE
                 || type == EntryType.CREATE_COLLECTION
+                || type == EntryType.CREATE_COLLECTION_V2
                 || type == EntryType.DEFINE_COLLECTION
                 || type == EntryType.DEFINE_COLLECTION_V2;
     }
@@ -258,7 +259,8 @@ public final class OutgoingEntry {
 
     /** Creates an entry that creates the collection with its current settings. */
     public static OutgoingEntry create(CollectionImage collection) {
-        return new OutgoingEntry(EntryType.CREATE_COLLECTION, createMessage(collection));
+        return new OutgoingEntry(
+                EntryWire.createCollectionType(collection.name()), createMessage(collection));
     }
 
     /**
@@ -271,7 +273,8 @@ public final class OutgoingEntry {
                 .vectorFields()
                 .forEach(field -> out.addVectorFields(EntryWire.vectorField(field)));
         return new OutgoingEntry(
-                EntryWire.defineCollectionType(collection.vectorFields()), out.build());
+                EntryWire.defineCollectionType(collection.name(), collection.vectorFields()),
+                out.build());
     }
 
     private static CreateCollection createMessage(CollectionImage collection) {

@@ -132,7 +132,8 @@ final class EngineCatalog implements CatalogOperations {
         try {
             return StandaloneEntries.expect(
                             CollectionChanged.class,
-                            entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline))
+                            entries.apply(
+                                    EntryWire.createCollectionType(name), create.build(), deadline))
                     .info();
         } catch (LynseException raced) {
             // Another client created the collection first, so open that one.
@@ -211,7 +212,7 @@ final class EngineCatalog implements CatalogOperations {
             return StandaloneEntries.expect(
                             CollectionChanged.class,
                             entries.apply(
-                                    EntryWire.defineCollectionType(definition.vectorFields()),
+                                    EntryWire.defineCollectionType(name, definition.vectorFields()),
                                     DefinitionWire.message(name, definition),
                                     deadline))
                     .info();
@@ -263,7 +264,7 @@ final class EngineCatalog implements CatalogOperations {
                 change.validationError(
                         catalog.aliases(change.database()), name -> catalog.find(name).isPresent());
         if (error.isPresent()) throw new LynseException(error.get());
-        entries.apply(EntryType.CHANGE_ALIASES, AliasWire.message(change), deadline);
+        entries.apply(EntryWire.changeAliasesType(change), AliasWire.message(change), deadline);
     }
 
     @Override

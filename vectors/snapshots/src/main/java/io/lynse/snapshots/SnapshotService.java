@@ -7,6 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.FormatLevel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,6 +163,7 @@ public final class SnapshotService {
                     requireDatabase(name.database());
                     from.requireDirectory();
                     requireReplaceable(name, overwrite);
+                    requireNameSupport(name);
                     CollectionSource source = files.get();
                     verify(source, from);
                     requireReplaceable(name, overwrite); // verification can take minutes
@@ -196,6 +198,7 @@ public final class SnapshotService {
                                 new CollectionName(database, member.name()),
                                 new SnapshotDataFile(from, member));
                     }
+                    sources.keySet().forEach(this::requireNameSupport);
                     sources.values().forEach(source -> verify(source, from));
                     requireReplaceable(database, overwrite);
                     replaceDatabase(database, sources);
@@ -259,6 +262,12 @@ public final class SnapshotService {
         if (!source.definition().properties().isEmpty()
                 || (source instanceof SnapshotDataFile data && data.hasExtendedRows()))
             catalog.requirePropertySupport(calls.deadline());
+    }
+
+    /** The load would detect an outdated node only after it has dropped the target. */
+    private void requireNameSupport(CollectionName name) {
+        if (name.formatLevel() > FormatLevel.VECTORS)
+            catalog.requireFormatLevel(name.formatLevel(), calls.deadline());
     }
 
     private static void requireWithin(

@@ -47,7 +47,8 @@ public final class CollectionChanges {
         CollectionName name = Schemas.nameOrNull(request.getCollectionName(), call);
         if (name == null) {
             throw QdrantErrors.invalidCollectionName(
-                    "must have 1 to 128 ASCII letters, digits, '.', '_' or '-', and no '..'");
+                    "must have 1 to 255 characters, without < > : \" / \\ | ? *, control characters"
+                            + " or surrounding whitespace, and cannot be '.' or '..'");
         }
         CollectionDefinition definition =
                 Definitions.of(request, Math.max(0, request.getShardNumber()));

@@ -9,6 +9,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.ElementType;
+import io.lynse.model.Names;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
 import io.lynse.qdrant.model.Call;
@@ -26,9 +27,6 @@ import java.util.function.Function;
 
 /** Resolves the collection of a request, and reads its {@link Schema}. */
 public final class Schemas {
-    /** Qdrant's limit. A shorter name that Lynse does not allow is only a missing collection. */
-    private static final int NAME_CHARS_MAX = 255;
-
     /** A schema, and the id that distinguishes its collection from a recreated one. */
     private record Loaded(CollectionId id, Schema schema) {}
 
@@ -79,7 +77,9 @@ public final class Schemas {
     }
 
     private Loaded loadWithId(String collectionOrAlias, Call call) {
-        if (collectionOrAlias.length() > NAME_CHARS_MAX)
+        // As in Qdrant, any other invalid name is only a missing collection.
+        if (collectionOrAlias.codePointCount(0, collectionOrAlias.length())
+                > Names.COLLECTION_LENGTH_MAX)
             throw QdrantErrors.invalidCollectionName("the name is too long");
         CollectionName given = nameOrNull(collectionOrAlias, call);
         if (given == null) throw QdrantErrors.missingCollection(collectionOrAlias);

@@ -124,7 +124,7 @@ public final class EntryDecoder {
                                         : drop.getCollectionsBelow()),
                         drop.getWriteId());
             }
-            case CREATE_COLLECTION -> {
+            case CREATE_COLLECTION, CREATE_COLLECTION_V2 -> {
                 var create = parse(CreateCollection.parser(), payload);
                 yield withWriteId(createCollection(create), create.getWriteId());
             }
@@ -150,7 +150,7 @@ public final class EntryDecoder {
                                 visibleId(change.getCollectionId()),
                                 DefinitionWire.change(change)));
             }
-            case CHANGE_ALIASES ->
+            case CHANGE_ALIASES, CHANGE_ALIASES_V2 ->
                     DecodedEntry.anonymous(
                             new VectorOperation.ChangeAliases(
                                     AliasWire.change(parse(ChangeAliases.parser(), payload))));

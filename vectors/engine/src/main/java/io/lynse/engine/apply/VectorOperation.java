@@ -148,7 +148,12 @@ public sealed interface VectorOperation extends Operation {
         return switch (this) {
             case ChangeRows rows -> rows.change().formatLevel();
             case DeleteMatching delete -> delete.where().formatLevel();
-            case DefineCollection define -> VectorField.formatLevel(define.vectorFields());
+            case CreateCollection create -> create.name().formatLevel();
+            case ChangeAliases aliases -> aliases.change().formatLevel();
+            case DefineCollection define ->
+                    Math.max(
+                            define.create().formatLevel(),
+                            VectorField.formatLevel(define.vectorFields()));
             case DefineVectorField define -> define.field().formatLevel();
             default -> FormatLevel.VECTORS;
         };
