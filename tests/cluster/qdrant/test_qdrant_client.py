@@ -1,6 +1,7 @@
 """Compares qdrant-client over REST and gRPC with its in-memory implementation."""
 
 import asyncio
+import random
 from collections.abc import Iterator
 from typing import Any
 
@@ -70,6 +71,14 @@ def load(target: Target) -> None:
     target.client().upload_points(target.name, points, wait=True)
 
 
+def place_points(target: Target) -> None:
+    """Gives every second point a location in Europe."""
+    rng = random.Random(0)
+    places = {number: {"lat": rng.uniform(40, 60), "lon": rng.uniform(0, 20)} for number in range(0, len(ARTICLES), 2)}
+    updates = [m.SetPayload(payload={"place": place}, points=[number]) for number, place in places.items()]
+    target.client().batch_update_points(target.name, [m.SetPayloadOperation(set_payload=update) for update in updates])
+
+
 @pytest.mark.parametrize("distance", list(m.Distance))
 def test_scores_of_each_distance(lynse: Remote, reference: Reference, distance: m.Distance) -> None:
     def scenario(target: Target) -> Steps:
@@ -111,6 +120,108 @@ def test_queries(lynse: Remote, reference: Reference) -> None:
         yield "batch", [hits(response.points) for response in client().query_batch_points(name, batch)]
         groups = client().query_points_groups(name, "author", dense(QUERY), using="text", group_size=2).groups
         yield "groups", [(group.id, hits(group.hits)) for group in groups]
+
+    compare(scenario, lynse, reference)
+
+
+def test_formulas(lynse: Remote, reference: Reference) -> None:
+    prefetch = [
+        m.Prefetch(query=dense(QUERY), using="text", limit=30),
+        m.Prefetch(query=dense(QUERY), using="title", limit=30),
+    ]
+    recent = m.DecayParamsExpression(
+        x=m.DatetimeKeyExpression(datetime_key="published"), target=m.DatetimeExpression(datetime="2024-12-31"), scale=1e7
+    )
+    nearby = m.DecayParamsExpression(
+        x=m.GeoDistance(geo_distance=m.GeoDistanceParams(origin=m.GeoPoint(lat=50, lon=10), to="place")), scale=5e5, midpoint=0.3
+    )
+    terms: dict[str, Any] = {
+        "condition": m.MultExpression(mult=[match("topic", "search"), "rating"]),
+        "quotient": m.DivExpression(div=m.DivParams(left="rating", right=m.SumExpression(sum=["year", -2020]), by_zero_default=3)),
+        "power": m.PowExpression(pow=m.PowParams(base=m.AbsExpression(abs=m.NegExpression(neg="rating")), exponent=0.7)),
+        "logarithms": m.SumExpression(sum=[m.LnExpression(ln="rating"), m.Log10Expression(log10="year")]),
+        "root": m.SqrtExpression(sqrt=m.ExpExpression(exp="rating")),
+        "recent": m.ExpDecayExpression(exp_decay=recent),
+        "nearby": m.GaussDecayExpression(gauss_decay=nearby),
+        "linear": m.LinDecayExpression(lin_decay=m.DecayParamsExpression(x="number", target=40, scale=20)),
+    }
+
+    def query(term: Any) -> m.FormulaQuery:
+        formula = m.SumExpression(sum=["$score", m.MultExpression(mult=[-0.1, "$score[1]"]), term])
+        return m.FormulaQuery(formula=formula, defaults={"$score[1]": 5, "place": {"lat": 0, "lon": 0}})
+
+    def scenario(target: Target) -> Steps:
+        client, name = target.client, target.name
+        load(target)
+        place_points(target)
+        for step, term in terms.items():
+            yield step, hits(client().query_points(name, query(term), prefetch=prefetch).points)
+        boosted = m.Prefetch(prefetch=prefetch, query=query("rating"), limit=15)
+        yield "as a prefetch", hits(client().query_points(name, dense(QUERY), using="title", prefetch=boosted).points)
+
+    compare(scenario, lynse, reference)
+
+
+def test_distance_matrices(lynse: Remote, reference: Reference) -> None:
+    def scenario(target: Target) -> Steps:
+        client, name = target.client, target.name
+        load(target)
+        for using in ("text", "title", "words"):
+            options: dict[str, Any] = {"query_filter": match("topic", "search"), "sample": 100, "limit": 2, "using": using}
+            yield f"pairs of {using}", client().search_matrix_pairs(name, **options).model_dump()
+            yield f"offsets of {using}", client().search_matrix_offsets(name, **options).model_dump()
+
+    compare(scenario, lynse, reference)
+
+
+def test_discovery(lynse: Remote, reference: Reference) -> None:
+    pairs = [m.ContextPair(positive=number, negative=dense(f"not{number}")) for number in range(1, 9)]
+
+    def scenario(target: Target) -> Steps:
+        client, name = target.client, target.name
+        load(target)
+        for using in ("text", "title"):
+            discover = m.DiscoverQuery(discover=m.DiscoverInput(target=dense(QUERY), context=pairs))
+            yield f"discover in {using}", hits(client().query_points(name, discover, using=using).points)
+            # Many points can tie for the best score of a context, so the limit cuts none off.
+            yield f"context in {using}", hits(client().query_points(name, m.ContextQuery(context=pairs), using=using, limit=100).points)
+
+    compare(scenario, lynse, reference)
+
+
+@pytest.mark.parametrize("distance", [m.Distance.COSINE, m.Distance.DOT])
+def test_multivectors(lynse: Remote, reference: Reference, distance: m.Distance) -> None:
+    def tokens(text: str) -> list[list[float]]:
+        return [dense(f"{word} {word}-{text}") for word in text.split()]
+
+    def scenario(target: Target) -> Steps:
+        client, name = target.client, target.name
+        max_sim = m.MultiVectorConfig(comparator=m.MultiVectorComparator.MAX_SIM)
+        config = {
+            "text": m.VectorParams(size=DIMENSION, distance=distance),
+            "tokens": m.VectorParams(size=DIMENSION, distance=distance, multivector_config=max_sim),
+        }
+        client().create_collection(name, config)
+        client().upsert(name, [m.PointStruct(id=a.id, vector={"text": dense(a.text), "tokens": tokens(a.text)}) for a in ARTICLES[:30]])
+        yield "search", hits(client().query_points(name, tokens(QUERY), using="tokens", with_vectors=True).points)
+        prefetch = m.Prefetch(query=dense(QUERY), using="text", limit=15)
+        yield "rescore", hits(client().query_points(name, tokens(QUERY), using="tokens", prefetch=prefetch).points)
+        yield "matrix", client().search_matrix_offsets(name, sample=30, using="tokens").model_dump()
+
+    compare(scenario, lynse, reference)
+
+
+def test_polygon_with_a_hole(lynse: Remote, reference: Reference) -> None:
+    def ring(*corners: tuple[float, float]) -> m.GeoLineString:
+        return m.GeoLineString(points=[m.GeoPoint(lat=lat, lon=lon) for lat, lon in (*corners, corners[0])])
+
+    polygon = m.GeoPolygon(exterior=ring((41, 1), (59, 4), (55, 19), (44, 16)), interiors=[ring((46, 6), (54, 7), (50, 14))])
+
+    def scenario(target: Target) -> Steps:
+        load(target)
+        place_points(target)
+        inside = m.Filter(must=[m.FieldCondition(key="place", geo_polygon=polygon)])
+        yield "inside", records(target.client().scroll(target.name, inside, limit=100)[0])
 
     compare(scenario, lynse, reference)
 
