@@ -1,7 +1,9 @@
 package io.lynse.engine.filter;
 
+import io.lynse.compute.ComputePool;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 
@@ -17,13 +19,18 @@ public final class RowConditions {
     private final Deadline deadline;
 
     /**
-     * Parses the conditions.
+     * Parses the conditions, and charges them to {@code memory}.
      *
      * @throws LynseException InvalidArgument if one of them is invalid
      */
-    public RowConditions(List<Condition> conditions, Deadline deadline) {
+    public RowConditions(List<Condition> conditions, RequestMemory memory, Deadline deadline) {
         this.deadline = deadline;
-        for (Condition condition : conditions) filters.computeIfAbsent(condition, Filter::of);
+        for (Condition condition : conditions) {
+            if (filters.containsKey(condition)) continue;
+            ComputePool.checkpoint();
+            memory.countHeap(Filter.parseBytes(condition));
+            filters.put(condition, Filter.of(condition));
+        }
     }
 
     /** Returns whether a row matches one of the conditions that the constructor received. */

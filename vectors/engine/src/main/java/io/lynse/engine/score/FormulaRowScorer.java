@@ -7,6 +7,7 @@ import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.RowId;
@@ -35,16 +36,16 @@ public final class FormulaRowScorer implements RowScorer {
     private final int rowSteps;
 
     /**
-     * Parses the conditions of the formula.
+     * Parses the conditions of the formula, and charges them to {@code memory}.
      *
      * @throws LynseException InvalidArgument if a condition is invalid
      */
     public FormulaRowScorer(
-            Formula formula, @Nullable Candidates candidates, WorkTimer timer, Deadline deadline) {
+            Formula formula, @Nullable Candidates candidates, WorkTimer timer, RequestMemory memory, Deadline deadline) {
         this.formula = formula;
         this.timer = timer;
         priorScores = candidates == null ? List.of() : candidates.priorScores();
-        conditions = new RowConditions(formula.conditions(), deadline);
+        conditions = new RowConditions(formula.conditions(), memory, deadline);
         rowSteps = TERM_STEPS * formula.terms().size();
     }
 
