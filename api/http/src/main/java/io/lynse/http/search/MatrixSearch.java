@@ -166,7 +166,10 @@ public record MatrixSearch(
             if (vector == null) return;
             var scorer =
                     new VectorScorer(
-                            space.field(), space.metric(), List.of(vector), new Objective.Nearest());
+                            space.field(),
+                            space.metric(),
+                            List.of(vector),
+                            new Objective.Nearest());
             // One more hit, because the row itself may be among them.
             var request = new ScoreRequest(scorer, null, sample, neighbors + 1, false);
             Hits hits = backend.search().score(name, request, step, reading, deadline);
@@ -202,11 +205,7 @@ public record MatrixSearch(
                     values =
                             backend.vectorFields()
                                     .weighSparse(
-                                            name,
-field, values,
-                                            step,
-                                            reading,
-                                            deadline);
+                                            name, field, values, null, step, reading, deadline);
                 }
                 yield values == null ? null : new QueryVector.Sparse(values);
             }

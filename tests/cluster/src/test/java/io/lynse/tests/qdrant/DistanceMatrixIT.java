@@ -66,12 +66,23 @@ class DistanceMatrixIT {
             Map<String, Object> sparse =
                     Map.of("indices", List.of(id % 10), "values", List.of(vectors[0][0]));
             Map<String, Object> named =
-                    Map.of("dot", vectors[0], "euclid", vectors[0], "multi", vectors, "sparse", sparse);
+                    Map.of(
+                            "dot",
+                            vectors[0],
+                            "euclid",
+                            vectors[0],
+                            "multi",
+                            vectors,
+                            "sparse",
+                            sparse);
             points.add(
                     Map.of(
-                            "id", id,
-                            "vector", id % 7 == 0 ? Map.of() : named,
-                            "payload", Map.of("n", id)));
+                            "id",
+                            id,
+                            "vector",
+                            id % 7 == 0 ? Map.of() : named,
+                            "payload",
+                            Map.of("n", id)));
         }
         send("PUT", "matrix/points", Api.JSON.writeValueAsString(Map.of("points", points)))
                 .orFail("upsert");
@@ -101,8 +112,8 @@ class DistanceMatrixIT {
     @ValueSource(strings = {"dot", "euclid", "sparse", "multi"})
     void eachSampledPointGetsItsNearestSampledPoints(String using) throws IOException {
         String request =
-                "{'sample': 30, 'limit': %d, 'using': '%s', 'filter': {'must': {'key': 'n', 'range':"
-                        + " {'gte': 5}}}}";
+                "{'sample': 30, 'limit': %d, 'using': '%s', 'filter': {'must': {'key': 'n',"
+                        + " 'range': {'gte': 5}}}}";
 
         JsonNode matrix = matrix("offsets", request.formatted(NEIGHBORS, using));
 
@@ -144,7 +155,8 @@ class DistanceMatrixIT {
     @Test
     void eachRequestDrawsAnotherSample() throws IOException {
         var samples = new HashSet<List<Integer>>();
-        for (int i = 0; i < 3; i++) samples.add(ints(matrix("offsets", "{'using': 'dot'}").get("ids")));
+        for (int i = 0; i < 3; i++)
+            samples.add(ints(matrix("offsets", "{'using': 'dot'}").get("ids")));
 
         assertThat(samples).hasSizeGreaterThan(1).allMatch(ids -> ids.size() == 10);
     }
@@ -169,7 +181,9 @@ class DistanceMatrixIT {
 
     @Test
     void aLimitIsExceededOnlyIfEnoughPointsExist() throws IOException {
-        assertThat(matrix("pairs", "{'using': 'dot', 'sample': 999999, 'limit': 999999}").get("pairs"))
+        assertThat(
+                        matrix("pairs", "{'using': 'dot', 'sample': 999999, 'limit': 999999}")
+                                .get("pairs"))
                 .hasSize(42 * 41);
         List<Integer> ids = IntStream.rangeClosed(0, DistanceMatrix.SAMPLE_MAX).boxed().toList();
         Map<String, Object> batch =
@@ -200,13 +214,15 @@ class DistanceMatrixIT {
                                 "vectors", ids.stream().map(List::of).toList(),
                                 "fields", ids.stream().map(id -> Map.of("n", id)).toList())));
 
-        JsonNode items = api.call("/distance_matrix", body(Map.of("k", 1, "where", "n > 1"))).get("items");
+        JsonNode items =
+                api.call("/distance_matrix", body(Map.of("k", 1, "where", "n > 1"))).get("items");
 
         assertThat(items)
                 .hasToString(
                         "{\"columns\":[2,2,1],\"ids\":[2,3,4],\"rows\":[0,1,2],\"scores\":[8.0,12.0,12.0]}");
         for (Map<String, ?> invalid :
-                List.<Map<String, ?>>of(Map.of("sample", 1), Map.of("vector_field", "x"), Map.of("idf", true))) {
+                List.<Map<String, ?>>of(
+                        Map.of("sample", 1), Map.of("vector_field", "x"), Map.of("idf", true))) {
             assertThat(api.post("/distance_matrix", body(invalid)).status()).isEqualTo(400);
         }
     }

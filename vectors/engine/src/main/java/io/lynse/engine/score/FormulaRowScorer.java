@@ -41,7 +41,11 @@ public final class FormulaRowScorer implements RowScorer {
      * @throws LynseException InvalidArgument if a condition is invalid
      */
     public FormulaRowScorer(
-            Formula formula, @Nullable Candidates candidates, WorkTimer timer, RequestMemory memory, Deadline deadline) {
+            Formula formula,
+            @Nullable Candidates candidates,
+            WorkTimer timer,
+            RequestMemory memory,
+            Deadline deadline) {
         this.formula = formula;
         this.timer = timer;
         priorScores = candidates == null ? List.of() : candidates.priorScores();
