@@ -52,7 +52,7 @@ record CollectionScorer(ViewRunner views, ScanKernels kernels) {
                         case Scorer.Shuffle shuffle -> RowScorer.of(shuffle);
                         case FormulaScorer(Formula formula) ->
                                 new FormulaRowScorer(
-                                        formula, request.candidates(), timer, deadline);
+                                        formula, request.candidates(), timer, scratch, deadline);
                         case VectorScorer vectors -> {
                             VectorField field = definition(id, vectors.definedField());
                             vectors.requireFits(field, rows.view().dimension());

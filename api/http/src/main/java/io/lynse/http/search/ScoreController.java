@@ -19,7 +19,6 @@ import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.attachment.SparseVector;
-import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.QueryVector;
@@ -111,22 +110,7 @@ final class ScoreController {
 
     private Metric metric(CollectionName name, @Nullable String field) {
         if (field == null) return backend.catalog().describeCollection(name).metric();
-        VectorField found = find(name, field);
-        if (found == null) {
-            // Another coordinator may just have created the field.
-            backend.catalog().refresh();
-            found = find(name, field);
-        }
-        if (found != null) return found.metric();
-        throw RouteContext.invalid(
-                "vector_field", "Invalid argument: vector field '" + field + "' does not exist");
-    }
-
-    private @Nullable VectorField find(CollectionName name, String field) {
-        return backend.vectorFields().listVectorFields(name).stream()
-                .filter(definition -> definition.name().equals(field))
-                .findFirst()
-                .orElse(null);
+        return VectorFieldLookup.require(backend, name, field).metric();
     }
 
     private List<QueryVector> weigh(

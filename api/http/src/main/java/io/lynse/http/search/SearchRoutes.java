@@ -23,6 +23,11 @@ public class SearchRoutes {
     }
 
     @Bean
+    MatrixController matrixController(Backend backend) {
+        return new MatrixController(backend);
+    }
+
+    @Bean
     ProfileController profileController(RouteContext routeContext, Backend backend) {
         return new ProfileController(routeContext, backend);
     }

@@ -150,19 +150,31 @@ Search:
       body:
         <<: *topK
         strategy: {type: string, enum: [nearest, best_score, sum_scores, discover, context, feedback, formula], default: nearest}
-        query~: &anyVector {description: "A dense vector, a sparse vector, or a multivector as a list of dense vectors.", example: [1, 0]}
+        query~: &anyVector {anyOf: [Vector, SparseVector, [Vector]], description: "A dense vector, a sparse vector, or a multivector as a list of dense vectors.", example: [1, 0]}
         positive~: [*anyVector]
         negative~: [*anyVector]
         examples~: [*anyVector]
         ratings~: [number]
         coefficients~: [number]
-        formula~: {description: "A number, or an object with one operator and its options.", example: {field: price, default: 0}}
+        formula~: {anyOf: [number, object], description: "A number, or an object with one operator and its options.", example: {field: price, default: 0}}
         scores~: {type: array, items: [number|null], description: "For each earlier search, one score or null per id."}
         vector_field: *vectorField
         idf: {type: boolean, default: false, description: Weights sparse vectors by inverse document frequency.}
         idf_where~: {type: string, description: Selects the rows that IDF weights count.}
         ids~: [Id]
       params: *ranked
+    POST /distance_matrix:
+      summary: Find the nearest neighbors within a random sample
+      description: Rows and columns are positions in ids. A higher score is closer.
+      body:
+        <<: *read
+        where~: Filter
+        sample: {type: integer, minimum: 2, default: 10}
+        k: {type: integer, minimum: 1, default: 3, description: The number of neighbors of each row.}
+        vector_field: *vectorField
+        sparse: {<<: *off, description: Compares sparse vectors.}
+        idf: {<<: *off, description: Weights sparse vectors by inverse document frequency.}
+      params: {items: {ids: [Id], rows: [integer], columns: [integer], scores: [number]}}
     POST /hybrid_search:
       summary: Fuse a vector search and a text search
       description: Requires vector, text or both. Without a vector, a collection with an embed_field embeds query_text. Each of text and query_text is the default of the other.

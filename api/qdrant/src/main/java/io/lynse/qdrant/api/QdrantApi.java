@@ -26,6 +26,7 @@ import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.point.PointReads;
 import io.lynse.qdrant.point.PointWrites;
+import io.lynse.qdrant.query.Matrices;
 import io.lynse.qdrant.query.Queries;
 import io.lynse.qdrant.service.ClusterInfo;
 import io.lynse.qdrant.snapshot.Snapshots;
@@ -60,6 +61,7 @@ import io.qdrant.client.grpc.Points.RecommendPointGroups;
 import io.qdrant.client.grpc.Points.RecommendPoints;
 import io.qdrant.client.grpc.Points.ScrollPoints;
 import io.qdrant.client.grpc.Points.SearchBatchPoints;
+import io.qdrant.client.grpc.Points.SearchMatrixPoints;
 import io.qdrant.client.grpc.Points.SearchPointGroups;
 import io.qdrant.client.grpc.Points.SearchPoints;
 import io.qdrant.client.grpc.Points.SetPayloadPoints;
@@ -117,9 +119,12 @@ public final class QdrantApi {
         addCollections(backend, context, schemas);
         addPoints(backend, context, schemas);
         addQueries(new Queries(backend, context.limits(), schemas));
+        var matrices = new Matrices(backend, schemas);
+        SearchMatrixPoints matrix = SearchMatrixPoints.getDefaultInstance();
+        add("Points/SearchMatrixPairs", READ, matrix, matrices::pairs);
+        add("Points/SearchMatrixOffsets", READ, matrix, matrices::offsets);
 
         refuse("removing a vector name from a collection", "Points/DeleteVectorName");
-        refuse("distance matrices", "Points/SearchMatrixPairs", "Points/SearchMatrixOffsets");
         refuse(
                 "shard keys",
                 "Collections/CreateShardKey",

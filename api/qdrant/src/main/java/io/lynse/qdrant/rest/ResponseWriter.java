@@ -212,6 +212,7 @@ final class ResponseWriter {
 
     void message(Message message) {
         switch (message) {
+            case PointId id -> id(id);
             case Value value -> out.value(JsonValues.toJava(value));
             case DenseVector vector -> {
                 out.raw("[");

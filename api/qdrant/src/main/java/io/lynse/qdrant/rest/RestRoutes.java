@@ -33,6 +33,7 @@ import io.qdrant.client.grpc.Points.RecommendPointGroups;
 import io.qdrant.client.grpc.Points.RecommendPoints;
 import io.qdrant.client.grpc.Points.ScrollPoints;
 import io.qdrant.client.grpc.Points.SearchBatchPoints;
+import io.qdrant.client.grpc.Points.SearchMatrixPoints;
 import io.qdrant.client.grpc.Points.SearchPointGroups;
 import io.qdrant.client.grpc.Points.SearchPoints;
 import io.qdrant.client.grpc.Points.SetPayloadPoints;
@@ -216,6 +217,16 @@ public final class RestRoutes {
                         SearchPointGroups.getDefaultInstance()),
                 route(
                         "POST",
+                        POINTS + "/search/matrix/pairs",
+                        "Points/SearchMatrixPairs",
+                        SearchMatrixPoints.getDefaultInstance()),
+                route(
+                        "POST",
+                        POINTS + "/search/matrix/offsets",
+                        "Points/SearchMatrixOffsets",
+                        SearchMatrixPoints.getDefaultInstance()),
+                route(
+                        "POST",
                         POINTS + "/recommend",
                         "Points/Recommend",
                         RecommendPoints.getDefaultInstance()),
@@ -243,10 +254,6 @@ public final class RestRoutes {
 
     private static Stream<RestRoute> refused() {
         return Stream.of(
-                        refuse(
-                                "distance matrices",
-                                "POST ~/points/search/matrix/pairs",
-                                "POST ~/points/search/matrix/offsets"),
                         refuse(
                                 "shard keys",
                                 "GET ~/shards",
