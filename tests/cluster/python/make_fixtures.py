@@ -537,7 +537,63 @@ class ChangeWorkload:
         return [*reads, *self.partial.record(), *self.collection.record(), *self.generated.record()]
 
 
-AnyWorkload = Workload | AttachmentWorkload | ChangeWorkload
+class MultivectorWorkload:
+    """Writes the log entries of format level 7 with multivectors, before and after the last checkpoint."""
+
+    def __init__(self, port: int) -> None:
+        self.port = port
+        self.collection = Collection(port, "multivectors")
+        self.template = Collection(port, "multivector-template")
+        self.named: dict[RowId, Json] = {}
+
+    def matrix(self) -> list[list[float]]:
+        return [self.collection.vector() for _ in range(self.collection.random.randint(1, 4))]
+
+    def write_flushed_part(self) -> None:
+        call(self.port, "/create_database", {"database_name": DATABASE})
+        self.collection.create("float32")
+        self.template.call("/required_collection", dim=DIMENSION, auto_compact=True)
+        self.template.call("/build_index", index_mode="FLAT-L2")
+        self.template.call("/create_vector_field", field_name="tokens", dim=DIMENSION, multivector=True)
+        self.template.call("/snapshot_collection", snapshot_path="multivector-template")
+        self.write_part("float32", 0)
+
+    def write_unflushed_part(self) -> None:
+        self.write_part("float16", 20)
+        self.collection.call("/update", ids=[0], attachments=[{"named": {"float32": None}}])
+        del self.named[0]["float32"]
+        # The restore of an empty collection with properties creates it with one entry.
+        self.template.call("/restore_collection", snapshot_path="multivector-template", overwrite=True)
+
+    def write_part(self, dtype: str, first: int) -> None:
+        """Creates a field that is named after its element type, and writes it by a replacement and an update."""
+        self.collection.call("/create_vector_field", field_name=dtype, dim=DIMENSION, dtypes=dtype, multivector=True)
+        ids = mixed_ids(first, first + 20)
+        self.named |= {row_id: {dtype: self.matrix()} for row_id in ids}
+        self.collection.call("/replace", ids=ids, vectors=[self.collection.vector() for _ in ids],
+                             attachments=[{"named": self.named[i]} for i in ids])
+        self.named[0][dtype] = self.matrix()
+        self.collection.call("/update", ids=[0], attachments=[{"named": {dtype: self.named[0][dtype]}}])
+
+    def record_rows(self) -> list[Json]:
+        reads = [exchange(self.port, path, self.collection.request(**more)) for path, more in (
+            ("/query_vectors", {"include_attachments": True, "limit": 100}), ("/list_vector_fields", {}),
+            ("/score_search", {"vector_field": "float32", "query": self.matrix(), "k": 5}))]
+        page = reads[0]["response"]
+
+        def exact(named: Json) -> Json:
+            return {name: [struct.pack(f"{DIMENSION}f", *row) for row in rows] for name, rows in named.items()}
+
+        stored = {i: exact(each["named"]) for i, each in zip(page["result"][1], page["attachments"], strict=True)}
+        require(stored == {i: exact(named) for i, named in self.named.items()}, "the rows have other multivectors")
+        return reads
+
+    def record(self) -> list[Json]:
+        return [exchange(self.port, "/show_collections", {"database_name": DATABASE}),
+                exchange(self.port, "/list_vector_fields", self.template.request()), *self.record_rows()]
+
+
+AnyWorkload = Workload | AttachmentWorkload | ChangeWorkload | MultivectorWorkload
 
 
 def lucene_commits(folder: Path) -> set[Path]:
@@ -625,6 +681,25 @@ def make_changes_node(servers: Servers, archive: Path) -> None:
     servers.stop()
     start()
     finish(servers, workload, {"node": NODE_PORT}, archive, graphless_node_state, snapshot=snapshot)
+
+
+def make_multivectors_node(servers: Servers, archive: Path) -> None:
+    def start() -> None:
+        servers.start(NODE_PORT, "--data-dir", "node")
+        servers.await_ready()
+
+    workload = MultivectorWorkload(NODE_PORT)
+    start()
+    workload.write_flushed_part()
+    workload.collection.call("/snapshot_collection", snapshot_path="multivectors")
+    snapshot = {"exchanges": workload.record_rows()}
+    servers.stop()
+    start()
+    finish(servers, workload, {"node": NODE_PORT}, archive, graphless_node_state, snapshot=snapshot)
+
+
+def make_multivectors_cluster(servers: Servers, archive: Path) -> None:
+    write_cluster(servers, archive, MultivectorWorkload(COORDINATOR_PORT), graphless_node_state)
 
 
 def make_cluster(servers: Servers, archive: Path) -> None:
@@ -1310,7 +1385,8 @@ def main() -> None:
               "event-ids.zip": make_event_ids, "log-settings.zip": make_log_settings,
               "changes-node.zip": make_changes_node, "changes-cluster.zip": make_changes_cluster,
               "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster,
-              "indexes.zip": make_indexes, "options.zip": make_options}
+              "indexes.zip": make_indexes, "options.zip": make_options,
+              "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

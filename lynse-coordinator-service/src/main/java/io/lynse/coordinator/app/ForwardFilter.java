@@ -5,6 +5,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.ForwardPolicy.Decision;
 import io.lynse.coordinator.peer.Forwarder;
+import io.lynse.coordinator.peer.LeaderSupport;
 import io.lynse.coordinator.peer.RequiredCollectionRequest;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -167,9 +168,7 @@ final class ForwardFilter implements Filter {
         if (route.has(Trait.MAY_ACT_AS_ADMIN)) Caller.forwardsAdminAction();
         Supplier<Forwarder.Request> request =
                 () -> {
-                    if (in.getRequestURI().equals(RequiredCollectionRequest.PATH)) {
-                        RequiredCollectionRequest.requireLeaderSupport(body, authority.image());
-                    }
+                    LeaderSupport.require(in.getRequestURI(), body, authority.image());
                     return request(in, body);
                 };
         Optional<HttpResponse<byte[]>> response;

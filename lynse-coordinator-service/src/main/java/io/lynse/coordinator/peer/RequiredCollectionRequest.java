@@ -1,10 +1,7 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.metadata.CoordinatorImage;
-import io.lynse.metadata.LeaseImage;
 import io.lynse.model.CollectionOptions;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
@@ -13,8 +10,6 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.time.Duration;
-
 /**
  * Inspects {@code /required_collection} requests, which open or create a collection. Clients send
  * one before they use any collection.
@@ -22,8 +17,6 @@ import java.time.Duration;
 public final class RequiredCollectionRequest {
 
     public static final String PATH = "/required_collection";
-
-    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     private static final String AUTO_COMPACT = CollectionProperties.AUTO_COMPACT;
 
@@ -60,31 +53,12 @@ public final class RequiredCollectionRequest {
         } catch (JacksonException malformed) {
             return; // the leader reports the error
         }
-        LeaseImage.Holder leader = image.lease().holder();
-        if (leader != null
-                && image.formatLevel() < FormatLevel.ROW_CHANGES
-                && !image.coordinators().containsKey(leader)) {
-            throw unsupported("the leading coordinator has not reported its version yet");
-        }
-        for (CoordinatorImage coordinator : image.coordinators().values()) {
-            if (coordinator.formatLevel() < FormatLevel.ROW_CHANGES) {
-                throw unsupported(
-                        "the coordinator "
-                                + coordinator.uri()
-                                + " runs an older version; upgrade that node");
-            }
-        }
+        LeaderSupport.require(image, FormatLevel.ROW_CHANGES, "collection options or properties");
     }
 
     private static boolean changesProperties(JsonNode request) {
         return request.hasNonNull(AUTO_COMPACT)
                 || request.hasNonNull("properties")
                 || CollectionOptions.NAMES.stream().anyMatch(request::hasNonNull);
-    }
-
-    private static LynseException unsupported(String reason) {
-        return new LynseException(
-                new LynseError.Unavailable(
-                        "cannot use collection options or properties: " + reason, RETRY_AFTER));
     }
 }

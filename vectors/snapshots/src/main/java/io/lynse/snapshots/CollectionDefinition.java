@@ -17,6 +17,10 @@ record CollectionDefinition(
         IndexParameters indexParameters,
         List<VectorField> vectorFields,
         CollectionProperties properties) {
+    boolean hasMultivectorFields() {
+        return vectorFields.stream().anyMatch(VectorField::multivector);
+    }
+
     /** Returns the size of one stored main vector. */
     int vectorBytes() {
         return spec.dimension() * spec.elementType().bytes();

@@ -130,7 +130,9 @@ final class ExportFiles implements CollectionSource {
                                 row.id(),
                                 row.attachments().lacksMain()
                                         ? "no main vector"
-                                        : "named sparse vectors"));
+                                        : row.attachments().multivectors().isEmpty()
+                                                ? "named sparse vectors"
+                                                : "a multivector"));
     }
 
     private static Map<String, Object> metadataOf(long internalId, PortableRow row) {

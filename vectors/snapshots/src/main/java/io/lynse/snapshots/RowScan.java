@@ -9,6 +9,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Rows;
 import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
@@ -28,6 +29,9 @@ final class RowScan {
     /** The size of fields is unknown before the first page. */
     private static final int FIRST_PAGE_ROWS = 64;
 
+    /** A multivector can have 4 MiB, whatever the size of the rows before it. */
+    private static final int MULTIVECTOR_PAGE_ROWS_MAX = 32;
+
     /** What is read of each row. */
     enum Detail {
         ID,
@@ -44,7 +48,8 @@ final class RowScan {
     private final ArrayDeque<Item> page = new ArrayDeque<>();
     private @Nullable RowCursor after;
     private boolean hasMore = true;
-    private int limit = FIRST_PAGE_ROWS;
+    private final int limitMax;
+    private int limit;
 
     RowScan(
             Backend backend,
@@ -57,6 +62,12 @@ final class RowScan {
         this.collection = collection;
         this.scope = new RowScope(null, tombstones);
         this.detail = detail;
+        boolean readsMultivectors =
+                detail == Detail.EVERYTHING
+                        && backend.vectorFields().listVectorFields(collection.name()).stream()
+                                .anyMatch(VectorField::multivector);
+        limitMax = readsMultivectors ? MULTIVECTOR_PAGE_ROWS_MAX : PAGE_ROWS_MAX;
+        limit = Math.min(FIRST_PAGE_ROWS, limitMax);
     }
 
     /** Returns the next row, or null after the last one. */
@@ -118,7 +129,7 @@ final class RowScan {
         }
         after = read.next();
         hasMore = after != null;
-        limit = Math.clamp((long) PAGE_BYTES * rows.size() / bytes, 1, PAGE_ROWS_MAX);
+        limit = Math.clamp((long) PAGE_BYTES * rows.size() / bytes, 1, limitMax);
     }
 
     /** Encodes a vector in the stored element type. This is exact, because reads only widen it. */

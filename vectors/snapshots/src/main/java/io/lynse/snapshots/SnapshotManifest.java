@@ -45,10 +45,14 @@ record SnapshotManifest(String kind, List<Member> collections) {
      */
     private static final int EXTENDED_VERSION = 2;
 
+    /** An older release would restore a multivector field as a field of single vectors. */
+    private static final int MULTIVECTOR_VERSION = 3;
+
     /**
      * One collection of the snapshot.
      *
-     * @param extendedRows whether a row lacks the main vector or has named sparse vectors
+     * @param extendedRows whether a row lacks the main vector, or has named sparse vectors or
+     *     multivectors
      */
     record Member(
             String name,
@@ -68,7 +72,11 @@ record SnapshotManifest(String kind, List<Member> collections) {
                                 each ->
                                         each.extendedRows()
                                                 || !each.definition().properties().isEmpty());
-        json.put("version", extended ? EXTENDED_VERSION : VERSION);
+        boolean multivectors =
+                collections.stream().anyMatch(each -> each.definition().hasMultivectorFields());
+        json.put(
+                "version",
+                multivectors ? MULTIVECTOR_VERSION : extended ? EXTENDED_VERSION : VERSION);
         json.put("kind", kind);
         json.put("collections", collections.stream().map(SnapshotManifest::json).toList());
         ManifestObject.write(directory.file(FILE), json);
@@ -114,6 +122,7 @@ record SnapshotManifest(String kind, List<Member> collections) {
         json.put("dtype", field.elementType().text());
         json.put("index_mode", field.indexMode().text());
         json.put("index_parameters", field.parameters().byName());
+        if (field.multivector()) json.put("multivector", true);
         return json;
     }
 
@@ -128,7 +137,7 @@ record SnapshotManifest(String kind, List<Member> collections) {
         ManifestObject json = ManifestObject.read(source, FILE);
         json.requireText("format", FORMAT);
         long version = json.integer("version", 1, Integer.MAX_VALUE);
-        if (version > EXTENDED_VERSION) {
+        if (version > MULTIVECTOR_VERSION) {
             throw json.invalid("version " + version + " requires a newer release of Lynse");
         }
         try {
@@ -192,7 +201,8 @@ record SnapshotManifest(String kind, List<Member> collections) {
                 (int) json.integer("dimension", 1, CollectionSpec.DIMENSION_MAX),
                 json.elementType("dtype"),
                 mode,
-                parameters(json, mode));
+                parameters(json, mode),
+                Boolean.TRUE.equals(json.get("multivector")));
     }
 
     private static IndexMode indexMode(ManifestObject json) {

@@ -51,7 +51,9 @@ final class RowJson {
                             : page.attachments().get(row);
             var object = new LinkedHashMap<String, Object>();
             if (attached.sparse().size() > 0) object.put("sparse", components(attached.sparse()));
-            if (!attached.named().isEmpty()) object.put("named", new TreeMap<>(attached.named()));
+            var named = new TreeMap<String, Object>(attached.named());
+            named.putAll(attached.multivectors());
+            if (!named.isEmpty()) object.put("named", named);
             if (!attached.namedSparse().isEmpty()) {
                 var vectors = new TreeMap<String, Object>();
                 attached.namedSparse()

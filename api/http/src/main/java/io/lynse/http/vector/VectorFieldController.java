@@ -56,7 +56,9 @@ final class VectorFieldController {
                         RequestValues.elementType(body.textOrNull("dtypes")),
                         VectorFieldRules.mode(
                                 body.textOrNull("metric"), body.textOrNull("index_mode")),
-                        IndexParameters.NONE);
+                        IndexParameters.NONE,
+                        body.flag("multivector", false));
+        if (field.multivector()) VectorFieldRules.requireMultivectorMode(field.indexMode());
         VectorFieldRules.requireDimension(field.indexMode(), field.dimension());
         fields.createVectorField(name, field, deadline);
         context.audit("create_vector_field", name);
@@ -91,7 +93,10 @@ final class VectorFieldController {
     }
 
     private static Map<String, Object> describe(VectorField field) {
-        return describe(field.name(), field.dimension(), field.elementType(), field.indexMode());
+        Map<String, Object> described =
+                describe(field.name(), field.dimension(), field.elementType(), field.indexMode());
+        if (field.multivector()) described.put("multivector", true);
+        return described;
     }
 
     private static Map<String, Object> describe(

@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Validates the names, dimensions and index modes of vector fields. */
 final class VectorFieldRules {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");
+
+    private static final Set<Metric> MULTIVECTOR_METRICS =
+            Set.of(Metric.IP, Metric.L2, Metric.COSINE, Metric.L1);
 
     private VectorFieldRules() {}
 
@@ -104,6 +108,21 @@ final class VectorFieldRules {
                     "Invalid argument: index_mode: the Haversine metric requires dimension 2 as"
                             + " [longitude, latitude] in degrees, got "
                             + dimension);
+        }
+    }
+
+    /** Rejects a mode that a multivector field cannot have. */
+    static void requireMultivectorMode(IndexMode mode) {
+        if (!MULTIVECTOR_METRICS.contains(mode.metric())) {
+            throw RouteContext.invalid(
+                    "metric",
+                    "Invalid argument: metric: a multivector field supports only ip, l2, cosine and"
+                            + " l1");
+        }
+        if (mode.approximate() || mode.usesCodes()) {
+            throw RouteContext.invalid(
+                    "index_mode",
+                    "Invalid argument: index_mode: a multivector field cannot have an index");
         }
     }
 

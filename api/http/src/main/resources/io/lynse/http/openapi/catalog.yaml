@@ -79,7 +79,7 @@ Indexes:
   description: Metrics, indexes and named vector fields.
   schemas:
     FieldName: {type: string, pattern: "^[A-Za-z0-9_-]{1,128}$", example: image}
-    VectorField: {name: string, dimension: integer, dtypes: string, index_mode: string|null, metric: string, params~: object}
+    VectorField: {name: string, dimension: integer, dtypes: string, index_mode: string|null, metric: string, multivector~: boolean, params~: object}
   routes:
     POST /build_index:
       summary: Set the metric and build the index
@@ -98,7 +98,7 @@ Indexes:
     POST /create_vector_field:
       summary: Create a named vector field
       description: A collection has at most 64 named fields.
-      body: {<<: *collection, field_name: FieldName, dim: *dimension, metric~: {type: string, nullable: true, example: ip}, index_mode~: string|null, dtypes~: ElementType}
+      body: {<<: *collection, field_name: FieldName, dim: *dimension, metric~: {type: string, nullable: true, example: ip}, index_mode~: string|null, dtypes~: ElementType, multivector~: boolean}
       params: {field: VectorField}
     POST /list_vector_fields: {summary: List the vector fields, body: {<<: *collection, include_params~: boolean}, params: {fields: [VectorField]}}
     POST /build_vector_field_index:

@@ -20,6 +20,10 @@ public final class MultivectorCodec {
 
     private static final int HEADER_BYTES = 8;
 
+    /** An upper bound for the size of the stored form. */
+    public static final int BYTES_MAX =
+            HEADER_BYTES + VectorField.MULTIVECTOR_ELEMENTS_MAX * Float.BYTES;
+
     private MultivectorCodec() {}
 
     /** Returns the size of the stored form. */

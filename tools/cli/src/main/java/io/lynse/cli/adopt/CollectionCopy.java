@@ -100,7 +100,7 @@ final class CollectionCopy {
                     page -> {
                         copyRows(page, present);
                         copyAttachments(page, present);
-                        copyNamedSparseVectors(page, present);
+                        copyByUpdate(page, present);
                         if (total > 0) listener.onProgress(name, ROWS, rowsRead, total);
                     });
             from.readBlobKeys(
@@ -162,6 +162,7 @@ final class CollectionCopy {
                     body.put("dim", definition.path("dimension"));
                     body.put("dtypes", definition.path("dtypes"));
                     body.put("index_mode", definition.path("index_mode"));
+                    if (definition.has("multivector")) body.put("multivector", true);
                     destination.call("/create_vector_field", body);
                 });
     }
@@ -195,8 +196,11 @@ final class CollectionCopy {
         write("/replace", body);
     }
 
-    /** An update skips the rows that are deleted in the destination. */
-    private void copyNamedSparseVectors(JsonNode page, HashCounts present) {
+    /**
+     * Copies named sparse vectors and multivectors. An update skips the rows that are deleted in
+     * the destination.
+     */
+    private void copyByUpdate(JsonNode page, HashCounts present) {
         var ids = new ArrayList<JsonNode>();
         var attachments = new ArrayList<Map<String, ?>>();
         for (int row = 0; row < page.path("attachments").size(); row++) {
@@ -208,11 +212,23 @@ final class CollectionCopy {
                     missing.put(vector.getKey(), vector.getValue());
                 }
             }
-            if (missing.isEmpty()) continue;
+            var multivectors = new LinkedHashMap<String, JsonNode>();
+            for (Map.Entry<String, JsonNode> vector :
+                    page.path("attachments").get(row).path("named").properties()) {
+                if (isMultivector(vector.getValue())
+                        && !present.take(item(namedVectors(vector.getKey()), id))) {
+                    multivectors.put(vector.getKey(), vector.getValue());
+                }
+            }
+            if (missing.isEmpty() && multivectors.isEmpty()) continue;
             ids.add(id);
-            attachments.add(Map.of(NAMED_SPARSE, missing));
+            attachments.add(Map.of(NAMED_SPARSE, missing, "named", multivectors));
         }
         if (!ids.isEmpty()) write("/update", Map.of("ids", ids, "attachments", attachments));
+    }
+
+    private static boolean isMultivector(JsonNode vector) {
+        return vector.path(0).isArray();
     }
 
     private void copyAttachments(JsonNode page, HashCounts present) {
@@ -252,7 +268,8 @@ final class CollectionCopy {
         for (int row = 0; row < page.path("attachments").size(); row++) {
             JsonNode id = page.path("result").path(1).get(row);
             JsonNode vector = vectorOf.apply(page.path("attachments").get(row));
-            if (vector.isMissingNode() || present.take(item(kind, id))) continue;
+            if (vector.isMissingNode() || isMultivector(vector) || present.take(item(kind, id)))
+                continue;
             ids.add(id);
             vectors.add(vector);
         }

@@ -1,0 +1,65 @@
+package io.lynse.coordinator.peer;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CoordinatorImage;
+import io.lynse.metadata.LeaseImage;
+import io.lynse.model.FormatLevel;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.time.Duration;
+
+/** Rejects requests that could be forwarded to an older leader, which would ignore an option. */
+public final class LeaderSupport {
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    private LeaderSupport() {}
+
+    /**
+     * Checks a request before it is forwarded.
+     *
+     * @throws LynseException Unavailable, with the outdated coordinator
+     */
+    public static void require(String path, byte[] body, ClusterImage image) {
+        if (path.equals(RequiredCollectionRequest.PATH)) {
+            RequiredCollectionRequest.requireLeaderSupport(body, image);
+        } else if (path.equals("/create_vector_field") && hasMultivectorFlag(body)) {
+            require(image, FormatLevel.SCORERS, "multivectors");
+        }
+    }
+
+    static void require(ClusterImage image, int level, String feature) {
+        LeaseImage.Holder leader = image.lease().holder();
+        if (leader != null
+                && image.formatLevel() < level
+                && !image.coordinators().containsKey(leader)) {
+            throw unsupported(feature, "the leading coordinator has not reported its version yet");
+        }
+        for (CoordinatorImage coordinator : image.coordinators().values()) {
+            if (coordinator.formatLevel() < level) {
+                throw unsupported(
+                        feature,
+                        "the coordinator "
+                                + coordinator.uri()
+                                + " runs an older version; upgrade that node");
+            }
+        }
+    }
+
+    private static boolean hasMultivectorFlag(byte[] body) {
+        try {
+            return JsonMapper.shared().readTree(body).path("multivector").asBoolean(false);
+        } catch (JacksonException malformed) {
+            return false; // the leader reports the error
+        }
+    }
+
+    private static LynseException unsupported(String feature, String reason) {
+        return new LynseException(
+                new LynseError.Unavailable("cannot use " + feature + ": " + reason, RETRY_AFTER));
+    }
+}
