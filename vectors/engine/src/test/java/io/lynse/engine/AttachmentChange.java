@@ -141,7 +141,7 @@ public sealed interface AttachmentChange {
             BulkMessage entry = RowChangeWire.entry(id, change, clock, request);
             if (change instanceof RowChange.Sequence)
                 return parse(io.lynse.wire.v1.ChangeRows.parser(), entry);
-            return type() == EntryType.PUT_ROWS
+            return change instanceof RowChange.Replace
                     ? parse(PutRows.parser(), entry)
                     : parse(PatchRows.parser(), entry);
         }

@@ -13,6 +13,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
@@ -189,7 +190,7 @@ final class CollectionLoader {
                                 row ->
                                         new VectorChanges(
                                                 null,
-                                                List.of(),
+                                                multivectors(row),
                                                 List.of(),
                                                 null,
                                                 row.lacksMain(),
@@ -197,6 +198,18 @@ final class CollectionLoader {
                                                 List.of()))
                         .toList();
         return new RowChange.Replace(rows, attachments, Presence.ABSENT, null);
+    }
+
+    private static List<VectorChanges.Named> multivectors(RowAttachments row) {
+        return row.multivectors().entrySet().stream()
+                .map(
+                        each ->
+                                new VectorChanges.Named(
+                                        each.getKey(),
+                                        each.getValue(),
+                                        each.getValue().encoding(),
+                                        true))
+                .toList();
     }
 
     private void attach(AttachmentBatch attachments) {

@@ -2,12 +2,16 @@ package io.lynse.snapshots;
 
 import io.lynse.memory.MemoryPlan;
 import io.lynse.model.RowId;
+import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.MultivectorCodec;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.Fields;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -38,12 +42,13 @@ import java.util.function.Consumer;
  *        the main vector: little-endian elements of the collection's type
  *        bytes fields (LDBF1), if present
  *        i32 number of sparse components, then u32 index and f32 value for each
- *        for each named field of the manifest: u8 1 and its f32 elements, or u8 0
+ *        for each named field of the manifest: u8 1 and its f32 elements, or u8 0. A multivector
+ *           has bytes content (see {@link MultivectorCodec}) instead of the elements.
  *        if present: i32 number of named sparse vectors, then for each bytes name (UTF-8) and
  *           its components as above
  * </pre>
  *
- * The flags 8 and 16 need version 2 of the manifest.
+ * The flags 8 and 16 need version 2 of the manifest, and multivector fields need version 3.
  */
 final class SnapshotDataFile implements CollectionSource {
     private static final int TOMBSTONE = 1;
@@ -119,6 +124,10 @@ final class SnapshotDataFile implements CollectionSource {
         if (fields != null) writeBytes(out, fields.encoded());
         writeSparse(out, row.attachments().sparse());
         for (VectorField field : named) {
+            if (field.multivector()) {
+                writeMultivector(out, row.attachments().multivectors().get(field.name()), field);
+                continue;
+            }
             float[] vector = row.attachments().named().get(field.name());
             out.writeBoolean(vector != null);
             if (vector == null) continue;
@@ -130,6 +139,13 @@ final class SnapshotDataFile implements CollectionSource {
             writeBytes(out, each.getKey().getBytes(StandardCharsets.UTF_8));
             writeSparse(out, each.getValue());
         }
+    }
+
+    private static void writeMultivector(
+            DataOutputStream out, @Nullable Vectors vectors, VectorField field) throws IOException {
+        out.writeBoolean(vectors != null);
+        if (vectors != null)
+            writeBytes(out, MultivectorCodec.encode(vectors, field.elementType()).array());
     }
 
     private static void writeSparse(DataOutputStream out, SparseVector sparse) throws IOException {
@@ -150,7 +166,7 @@ final class SnapshotDataFile implements CollectionSource {
         return member.definition();
     }
 
-    /** Returns whether a row lacks the main vector or has named sparse vectors. */
+    /** Returns whether a row lacks the main vector, or has named sparse vectors or multivectors. */
     boolean hasExtendedRows() {
         return member.extendedRows();
     }
@@ -207,12 +223,24 @@ final class SnapshotDataFile implements CollectionSource {
             RowId id = (flags & TEXT_ID) != 0 ? RowId.of(readText(in)) : RowId.of(in.readLong());
             byte[] vector = readBytes(in, definition().vectorBytes());
             Fields fields = (flags & HAS_FIELDS) != 0 ? Fields.checked(readBytes(in)) : null;
+            SparseVector sparse = readSparse(in);
+            var named = new HashMap<String, float[]>();
+            var multivectors = new HashMap<String, Vectors>();
+            for (VectorField field : definition().vectorFields()) {
+                if (!in.readBoolean()) continue;
+                if (field.multivector()) {
+                    multivectors.put(field.name(), readMultivector(in, field));
+                } else {
+                    named.put(field.name(), readVector(in, field));
+                }
+            }
             var attachments =
                     new RowAttachments(
-                            readSparse(in),
-                            readNamed(in),
+                            sparse,
+                            named,
                             (flags & NO_MAIN_VECTOR) != 0,
-                            (flags & HAS_NAMED_SPARSE) != 0 ? readNamedSparse(in) : Map.of());
+                            (flags & HAS_NAMED_SPARSE) != 0 ? readNamedSparse(in) : Map.of(),
+                            multivectors);
             return new PortableRow(id, vector, fields, (flags & TOMBSTONE) != 0, attachments);
         } catch (FieldFormatException invalid) {
             throw new IOException("invalid fields: " + invalid.getMessage(), invalid);
@@ -247,15 +275,26 @@ final class SnapshotDataFile implements CollectionSource {
         return named;
     }
 
-    private Map<String, float[]> readNamed(DataInputStream in) throws IOException {
-        var named = new HashMap<String, float[]>();
-        for (VectorField field : definition().vectorFields()) {
-            if (!in.readBoolean()) continue;
-            var vector = new float[field.dimension()];
-            ByteBuffer.wrap(readBytes(in, 4L * vector.length)).asFloatBuffer().get(vector);
-            named.put(field.name(), vector);
+    private static float[] readVector(DataInputStream in, VectorField field) throws IOException {
+        var vector = new float[field.dimension()];
+        ByteBuffer.wrap(readBytes(in, 4L * vector.length)).asFloatBuffer().get(vector);
+        return vector;
+    }
+
+    private static Vectors readMultivector(DataInputStream in, VectorField field)
+            throws IOException {
+        int length = in.readInt();
+        if (length > MultivectorCodec.BYTES_MAX)
+            throw new IOException("a multivector is too large");
+        Vectors vectors = MultivectorCodec.decode(ByteBuffer.wrap(readBytes(in, length)));
+        if (vectors.dimension() != field.dimension()
+                || vectors.encoding() != field.elementType()
+                || vectors.count() == 0
+                || vectors.count() * vectors.dimension() >= VectorField.MULTIVECTOR_ELEMENTS_MAX
+                || vectors.firstNonFiniteRow() >= 0) {
+            throw new IOException("invalid multivector in field " + field.name());
         }
-        return named;
+        return vectors;
     }
 
     private static String readText(DataInputStream in) throws IOException {

@@ -258,6 +258,8 @@ public final class SnapshotService {
         if (source instanceof SnapshotDataFile) {
             backend.vectorFields().requireSupport(calls.deadline());
         }
+        if (source.definition().hasMultivectorFields())
+            catalog.requireFormatLevel(FormatLevel.SCORERS, calls.deadline());
         // Extended rows need the same format level as properties.
         if (!source.definition().properties().isEmpty()
                 || (source instanceof SnapshotDataFile data && data.hasExtendedRows()))

@@ -8,6 +8,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.change.VectorChanges;
@@ -540,12 +541,47 @@ public final class JsonReader {
             }
             if (json.currentToken() != JsonToken.START_ARRAY)
                 throw wrongType(location, "a sequence");
+            in.ensureNumberBuffered();
+            if (in.peek() == '[') {
+                set.add(
+                        new VectorChanges.Named(
+                                name, multivector(location, reader), ElementType.FLOAT32, true));
+                continue;
+            }
             int length = reader.read(location);
             endOfNumbers();
             memory.countHeap(LIST_BYTES + (long) length * Float.BYTES);
             Vectors vector = Vectors.of(Arrays.copyOf(reader.elements(), length));
             set.add(new VectorChanges.Named(name, vector, ElementType.FLOAT32));
         }
+    }
+
+    /** Reads the rest of a list that starts with a vector. */
+    private Vectors multivector(String field, FloatReader reader) {
+        var rows = new ArrayList<float[]>();
+        long elements = 0;
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType(field, "a sequence");
+            int length = reader.read(field + "[" + rows.size() + "]");
+            endOfNumbers();
+            if (length == 0 || (!rows.isEmpty() && length != rows.getFirst().length)) {
+                throw in.rejection(
+                        field + ": all vectors must have the same dimension, and at least 1");
+            }
+            elements += length;
+            if (elements >= VectorField.MULTIVECTOR_ELEMENTS_MAX) {
+                throw in.rejection(
+                        field
+                                + ": a multivector must have fewer than "
+                                + VectorField.MULTIVECTOR_ELEMENTS_MAX
+                                + " elements");
+            }
+            memory.countHeap(VALUE_BYTES + 2L * length * Float.BYTES);
+            rows.add(Arrays.copyOf(reader.elements(), length));
+        }
+        memory.uncountHeap(VALUE_BYTES * (long) rows.size() + elements * Float.BYTES);
+        memory.countHeap(LIST_BYTES);
+        return Vectors.of(rows.toArray(float[][]::new));
     }
 
     /**

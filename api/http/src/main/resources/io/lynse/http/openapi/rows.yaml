@@ -13,7 +13,7 @@ Writes:
       nullable: true
       description: One object per id. A vector that is null is removed.
       items:
-        named~: {type: object, additionalProperties: {type: array, nullable: true, items: number, minItems: 1, maxItems: 16384}}
+        named~: {type: object, description: A list of numbers for each field. A multivector is a list of such lists., additionalProperties: {type: array, nullable: true, items: any, minItems: 1}}
         sparse~: {type: object, nullable: true, properties: {indices: [integer], values: [number]}}
         named_sparse~: {type: object, additionalProperties: {type: object, nullable: true, properties: {indices: [integer], values: [number]}}}
         no_vector~: {type: boolean, description: Leaves the row without a main vector. Its element of vectors is ignored.}

@@ -46,9 +46,8 @@ public sealed interface RowChange {
 
     /** Returns the {@link FormatLevel} that a member needs to apply the change. */
     default int formatLevel() {
-        if (this instanceof Sequence
-                || RowChangePreparation.vectorChanges(this).stream()
-                        .anyMatch(VectorChanges::setsMultivector)) {
+        if (RowChangePreparation.vectorChanges(this).stream()
+                .anyMatch(VectorChanges::setsMultivector)) {
             return FormatLevel.SCORERS;
         }
         Condition where = where();
@@ -173,7 +172,7 @@ public sealed interface RowChange {
             }
         }
 
-        /** Returns the level that every member needs for the log entry. */
+        @Override
         public int formatLevel() {
             return FormatLevel.SCORERS;
         }
