@@ -28,6 +28,7 @@ import io.lynse.tests.inprocess.EqualNode;
 import io.lynse.tests.inprocess.Server;
 import io.qdrant.client.grpc.SnapshotsService.CreateSnapshotRequest;
 import io.qdrant.client.grpc.SnapshotsService.DeleteSnapshotRequest;
+import io.qdrant.client.grpc.SnapshotsService.ListSnapshotsRequest;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -298,7 +299,16 @@ class SnapshotRoutesIT {
                         .toByteArray();
         try (var grpc = QdrantChannel.at(grpcPort)) {
             for (String method : List.of("Create", "List", "Delete")) {
-                byte[] request = method.equals("Delete") ? snapshot : collection;
+                byte[] request =
+                        switch (method) {
+                            case "Create" -> collection;
+                            case "Delete" -> snapshot;
+                            default ->
+                                    ListSnapshotsRequest.newBuilder()
+                                            .setCollectionName("foreign")
+                                            .build()
+                                            .toByteArray();
+                        };
                 String operation = "qdrant.Snapshots/" + method;
                 assertThat(grpc.status(operation, TENANT, request))
                         .isEqualTo(Status.Code.PERMISSION_DENIED);
