@@ -89,13 +89,15 @@ find_jdk_25() {
   return 1
 }
 
+mvn_on_jdk_25() {
+  local jdk
+  jdk=$(find_jdk_25) || return
+  JAVA_HOME=$jdk mvn "$@"
+}
+
 # Runs Maven on the output of an earlier build, with two test JVMs per module: many tests wait more than they compute.
 # To distribute test classes, Maven must load them, so it runs on JDK 25.
-mvn_prebuilt() {
-  local jdk forks=${LYNSE_TEST_FORKS:-2}
-  jdk=$(find_jdk_25) || return
-  JAVA_HOME=$jdk mvn -Pprebuilt -Dlynse.test.forks="$forks" "$@"
-}
+mvn_prebuilt() { mvn_on_jdk_25 -Pprebuilt -Dlynse.test.forks="${LYNSE_TEST_FORKS:-2}" "$@"; }
 
 # The build continues without the AOT caches, and the JVM ignores an unusable one. AOTMode=on makes that an error.
 check_aot_caches() {
