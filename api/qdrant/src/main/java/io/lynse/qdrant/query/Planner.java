@@ -272,6 +272,10 @@ final class Planner {
         }
         List<VectorInput> inputs = new ArrayList<>(input.getPositiveList());
         inputs.addAll(input.getNegativeList());
+        if (inputs.stream()
+                .anyMatch(each -> each.hasDense() && each.getDense().getDataCount() == 0))
+            throw QdrantErrors.wrongInput(
+                    "query.recommend: an example must not be an empty vector");
         int positives = input.getPositiveCount();
         return switch (input.getStrategy()) {
             case AverageVector -> average(request, inputs, positives);
@@ -322,7 +326,7 @@ final class Planner {
     }
 
     private Scoring feedback(PrefetchQuery request, RelevanceFeedbackInput input) {
-        String field = "query.relevance_feedback";
+        String field = "internal.query.relevance_feedback";
         if (input.getFeedbackCount() == 0)
             throw QdrantErrors.validation(
                     field + ".feedback", "feedback elements must be non-empty");

@@ -142,6 +142,7 @@ class PlannerTest {
                     query { nearest { id { num: 3 } } } lookup_from { collection_name: "o" vector_name: "x" } | 404 | id 3
                     query { nearest { id { num: 1 } } } lookup_from { collection_name: "o" vector_name: "x" } | 400 | name error: x
                     query { nearest_with_mmr { mmr { diversity: 2 } } } | 422 | diversity
+                    query { recommend { positive { dense {} } } } | 400 | empty
                     query { recommend {} } | 422 | query.recommend
                     query { recommend { negative { id { num: 1 } } } } | 400 | Positive
                     query { nearest { multi_dense {} } } | 422 | must not be empty
