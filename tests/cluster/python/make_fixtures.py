@@ -544,6 +544,8 @@ class MultivectorWorkload:
         self.port = port
         self.collection = Collection(port, "multivectors")
         self.template = Collection(port, "multivector-template")
+        self.defined = Collection(port, "multivector-defined")
+        self.generated = Collection(port, "generated")
         self.named: dict[RowId, Json] = {}
 
     def matrix(self) -> list[list[float]]:
@@ -556,6 +558,8 @@ class MultivectorWorkload:
         self.template.call("/build_index", index_mode="FLAT-L2")
         self.template.call("/create_vector_field", field_name="tokens", dim=DIMENSION, multivector=True)
         self.template.call("/snapshot_collection", snapshot_path="multivector-template")
+        self.generated.create("float32")
+        self.generated.add_with_generated_ids(5)
         self.write_part("float32", 0)
 
     def write_unflushed_part(self) -> None:
@@ -563,7 +567,7 @@ class MultivectorWorkload:
         self.collection.call("/update", ids=[0], attachments=[{"named": {"float32": None}}])
         del self.named[0]["float32"]
         # The restore of an empty collection with properties creates it with one entry.
-        self.template.call("/restore_collection", snapshot_path="multivector-template", overwrite=True)
+        self.defined.call("/restore_collection", snapshot_path="multivector-template")
 
     def write_part(self, dtype: str, first: int) -> None:
         """Creates a field that is named after its element type, and writes it by a replacement and an update."""
@@ -590,7 +594,7 @@ class MultivectorWorkload:
 
     def record(self) -> list[Json]:
         return [exchange(self.port, "/show_collections", {"database_name": DATABASE}),
-                exchange(self.port, "/list_vector_fields", self.template.request()), *self.record_rows()]
+                exchange(self.port, "/list_vector_fields", self.defined.request()), *self.record_rows()]
 
 
 AnyWorkload = Workload | AttachmentWorkload | ChangeWorkload | MultivectorWorkload
