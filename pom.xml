@@ -109,6 +109,7 @@
     <!-- Error Prone's warnings fail no build, but cost 40% of the compiler's time. The profile "warnings" adds them. -->
     <lynse.errorprone.warnings>-XepDisableAllWarnings</lynse.errorprone.warnings>
 
+    <lynse.java>${java.home}/bin/java</lynse.java> <!-- The java on the PATH can be older. -->
     <lynse.format.mode>--dry-run --set-exit-if-changed</lynse.format.mode>
     <lynse.format.skip>false</lynse.format.skip>
 
@@ -291,7 +292,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${lynse.format.skip}</skip>
-              <executable>java</executable>
+              <executable>${lynse.java}</executable>
               <commandlineArgs>
                 -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -jar "${settings.localRepository}/com/google/googlejavaformat/google-java-format/${google-java-format.version}/google-java-format-${google-java-format.version}-all-deps.jar"
                 --aosp ${lynse.format.mode} @target/sources.txt
@@ -377,6 +378,9 @@
     <profile>
       <id>forked-compiler</id>
       <activation><jdk>!25</jdk></activation>
+      <properties>
+        <lynse.java>java</lynse.java> <!-- The exec plugin finds it in the toolchain. -->
+      </properties>
       <build>
         <plugins>
           <plugin>
