@@ -2,6 +2,7 @@ package io.lynse.snapshots;
 
 import io.lynse.backend.Backend;
 import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
@@ -23,6 +24,7 @@ import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +32,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Creates one collection from a verified source, in batches of bounded size. */
@@ -45,60 +49,89 @@ final class CollectionLoader {
     private final CollectionName name;
     private final CollectionSource source;
     private final CollectionDefinition definition;
+    private final Map<String, String> properties;
+    private final @Nullable RestoreTarget target;
     private final List<PortableRow> batch = new ArrayList<>();
     private long batchBytes;
 
     CollectionLoader(
             Backend backend, BackendCalls calls, CollectionName name, CollectionSource source) {
+        this(backend, calls, name, source, null);
+    }
+
+    /**
+     * Prepares a load.
+     *
+     * @param target if not null, the collection has {@link CollectionProperties#RESTORING} until it
+     *     is complete, and the load stops when another request deletes or re-creates it
+     */
+    CollectionLoader(
+            Backend backend,
+            BackendCalls calls,
+            CollectionName name,
+            CollectionSource source,
+            @Nullable RestoreTarget target) {
         this.backend = backend;
         this.calls = calls;
         this.name = name;
         this.source = source;
+        this.target = target;
         this.definition = source.definition();
+        this.properties = new TreeMap<>(definition.properties().values());
+        properties.remove(CollectionProperties.RESTORING);
     }
 
     /** Replaces any collection with the same name. */
     void load() {
-        load(false);
-    }
-
-    /** Like {@link #load}. The collection has {@link CollectionProperties#RESTORING} meanwhile. */
-    void loadMarked() {
-        load(true);
-    }
-
-    private void load(boolean marked) {
         IndexMode mode = definition.indexMode();
-        if (mode != null && source.rowCount() == 0 && !definition.properties().isEmpty()) {
-            calls.run((_, deadline) -> createEmpty(mode, deadline));
+        if (mode != null && source.rowCount() == 0 && !properties.isEmpty()) {
+            run((_, deadline) -> createEmpty(mode, deadline));
             source.readBlobs(this::writeBlob);
+            if (target != null) setProperties();
             return;
         }
-        CollectionInfo _ =
-                calls.get(
-                        (_, deadline) ->
-                                backend.catalog()
-                                        .openCollection(name, definition.spec(), true, deadline));
-        if (marked) updateProperties(Map.of(CollectionProperties.RESTORING, "true"), List.of());
+        run((_, deadline) -> create(deadline));
         for (VectorField field : definition.vectorFields()) {
-            calls.run(
-                    (_, deadline) ->
-                            backend.vectorFields().createVectorField(name, field, deadline));
+            run((_, deadline) -> backend.vectorFields().createVectorField(name, field, deadline));
         }
         source.readRows(this::add);
         flush();
         source.readBlobs(this::writeBlob);
-        if (mode != null) calls.run((_, deadline) -> setIndex(mode, deadline));
+        if (mode != null) run((_, deadline) -> setIndex(mode, deadline));
         // The properties come last, because they describe the complete collection.
-        if (marked || !definition.properties().isEmpty()) {
-            updateProperties(
-                    definition.properties().values(),
-                    marked ? List.of(CollectionProperties.RESTORING) : List.of());
-        }
+        if (target != null || !properties.isEmpty()) setProperties();
     }
 
-    private void updateProperties(Map<String, String> set, List<String> remove) {
-        calls.run((_, deadline) -> backend.catalog().updateProperties(name, set, remove, deadline));
+    /** Runs a backend call, and checks the target before every attempt. */
+    private void run(BiConsumer<RequestMemory, Deadline> call) {
+        calls.run(
+                (memory, deadline) -> {
+                    if (target != null) target.requireUnchanged();
+                    call.accept(memory, deadline);
+                });
+    }
+
+    private void setProperties() {
+        List<String> remove = List.of(CollectionProperties.RESTORING);
+        run(
+                (_, deadline) ->
+                        backend.catalog().updateProperties(name, properties, remove, deadline));
+    }
+
+    private void create(Deadline deadline) {
+        if (target == null) {
+            CollectionInfo _ =
+                    backend.catalog().openCollection(name, definition.spec(), true, deadline);
+            return;
+        }
+        target.replace(
+                new io.lynse.model.CollectionDefinition(
+                        definition.spec(),
+                        IndexMode.DEFAULT,
+                        IndexParameters.NONE,
+                        List.of(),
+                        target.initialProperties()),
+                deadline);
     }
 
     /** Keeps an approximate index, which {@link #setIndex} cannot set without rows. */
@@ -109,7 +142,11 @@ final class CollectionLoader {
                         mode,
                         definition.indexParameters(),
                         definition.vectorFields(),
-                        definition.properties().values());
+                        target == null ? properties : target.initialProperties());
+        if (target != null) {
+            target.replace(whole, deadline);
+            return;
+        }
         backend.catalog().dropCollection(name, deadline);
         CollectionInfo _ = backend.catalog().createCollection(name, whole, deadline);
     }
@@ -139,9 +176,7 @@ final class CollectionLoader {
         }
         Ids deleted = ids(select(PortableRow::deleted));
         if (deleted.size() > 0) {
-            calls.run(
-                    (_, deadline) ->
-                            backend.writes().setDeleted(name, deleted, true, null, deadline));
+            run((_, deadline) -> backend.writes().setDeleted(name, deleted, true, null, deadline));
         }
         batch.clear();
         batchBytes = 0;
@@ -150,7 +185,7 @@ final class CollectionLoader {
     private void writeRows() {
         IdempotencyKey key = newKey();
         CollectionSpec spec = definition.spec();
-        calls.run(
+        run(
                 (memory, deadline) -> {
                     ByteBuffer data =
                             memory.allocate((long) batch.size() * definition.vectorBytes());
@@ -215,13 +250,13 @@ final class CollectionLoader {
     private void attach(AttachmentBatch attachments) {
         if (attachments.ids().size() == 0) return;
         IdempotencyKey key = newKey();
-        calls.run(
+        run(
                 (memory, deadline) ->
                         backend.vectorFields().attach(name, attachments, key, memory, deadline));
     }
 
     private void writeBlob(String key, byte[] content) {
-        calls.run(
+        run(
                 (memory, deadline) ->
                         backend.blobs()
                                 .writeBlob(name, key, ByteBuffer.wrap(content), memory, deadline));

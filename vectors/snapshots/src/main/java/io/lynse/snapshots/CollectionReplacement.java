@@ -7,6 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.AliasAction;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionProperties;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,12 +24,11 @@ import java.util.TreeSet;
  *
  * <p>The existing collection is first saved as a snapshot file, and its aliases are recorded in the
  * {@link RestoreMarker}. If the load fails, that snapshot is loaded instead. After a crash, the
- * snapshot remains in the collection's list, and the next replacement restores the aliases.
+ * snapshot remains in the collection's list, and the next replacement restores the aliases. If
+ * another request deletes or re-creates the collection, the replacement stops without a rollback.
  */
 final class CollectionReplacement {
     private static final Logger log = LoggerFactory.getLogger(CollectionReplacement.class);
-
-    private static final String ALIASES = "aliases";
 
     /** No name contains this character. */
     private static final String SEPARATOR = "/";
@@ -64,13 +64,17 @@ final class CollectionReplacement {
         catalog.requirePropertySupport(calls.deadline());
         if (!catalog.databaseExists(name.database()))
             catalog.createDatabase(name.database(), false, calls.deadline());
-        boolean interrupted =
-                catalog.collectionExists(marker.name())
-                        && RestoreMarker.isMarker(catalog.describeCollection(marker.name()));
+        var target = new RestoreTarget(backend.catalog(), name);
+        boolean exists = catalog.collectionExists(name);
         // After an interrupted load, the collection is incomplete and its snapshot already exists.
-        SnapshotFileName previous = !interrupted && catalog.collectionExists(name) ? save() : null;
+        boolean saves =
+                exists && !catalog.properties(name).containsKey(CollectionProperties.RESTORING);
+        // A failure must not remove an earlier marker that still has a purpose.
+        boolean keepsMarker = saves ? marker.blocksSnapshots() : marker.exists();
+        boolean hadMarker = marker.exists();
+        SnapshotFileName previous = saves ? save() : null;
         try {
-            marker.create(calls.deadline());
+            marker.createForReplacement(calls.deadline());
         } catch (RuntimeException failed) {
             discard(previous);
             throw failed;
@@ -78,17 +82,18 @@ final class CollectionReplacement {
         try {
             recordAliases();
         } catch (RuntimeException failed) {
-            if (!interrupted) marker.remove(calls.deadline());
+            if (!hadMarker) marker.remove(calls.deadline());
             discard(previous);
             throw failed;
         }
         try {
-            new CollectionLoader(backend, calls, name, source).loadMarked();
+            load(source, target);
         } catch (RuntimeException failed) {
-            throw rollBack(previous, interrupted, failed);
+            throw rollBack(target, previous, keepsMarker, failed);
         }
         try {
-            finish();
+            restoreAliases();
+            removeMarker();
         } catch (LynseException failed) {
             throw failed.afterCompletedStep(
                     "the data is complete, but its aliases may be missing and the marker collection"
@@ -99,9 +104,14 @@ final class CollectionReplacement {
         discard(previous);
     }
 
+    private void load(CollectionSource source, RestoreTarget target) {
+        new CollectionLoader(backend, calls, name, source, target).load();
+        calls.run((_, _) -> target.requireUnchanged());
+    }
+
     private SnapshotFileName save() {
         try {
-            return files.create(name).name();
+            return files.saveBeforeRestore(name).name();
         } catch (LynseException failed) {
             throw new LynseException(
                     new LynseError.Conflict(
@@ -113,26 +123,22 @@ final class CollectionReplacement {
     }
 
     private void recordAliases() {
-        String recorded = catalog.properties(marker.name()).get(ALIASES);
+        String recorded = catalog.properties(marker.name()).get(RestoreMarker.ALIASES);
         if (recorded != null) aliases.addAll(List.of(recorded.split(SEPARATOR, -1)));
-        // A limited key can write the marker's properties, so its scope applies to these names.
-        for (String alias : aliases) {
-            CollectionName _ =
-                    backend.catalog().resolve(new CollectionName(name.database(), alias));
-        }
         catalog.listAliases(name.database())
                 .forEach(
                         (alias, collection) -> {
                             if (collection.equals(name.collection())) aliases.add(alias);
                         });
         if (aliases.isEmpty()) return;
-        Map<String, String> property = Map.of(ALIASES, String.join(SEPARATOR, aliases));
+        Map<String, String> property =
+                Map.of(RestoreMarker.ALIASES, String.join(SEPARATOR, aliases));
         calls.run(
                 (_, deadline) ->
                         catalog.updateProperties(marker.name(), property, List.of(), deadline));
     }
 
-    private void finish() {
+    private void restoreAliases() {
         Map<String, String> existing = catalog.listAliases(name.database());
         for (String alias : aliases) {
             // A client may have given the name another use during the load.
@@ -145,30 +151,56 @@ final class CollectionReplacement {
                             List.of(new AliasAction.Create(alias, name.collection())));
             calls.run((_, deadline) -> catalog.changeAliases(change, deadline));
         }
+    }
+
+    private void removeMarker() {
         calls.run((_, deadline) -> marker.remove(deadline));
+    }
+
+    /** Returns to the previous state, and describes that state. */
+    private String undo(
+            RestoreTarget target, @Nullable SnapshotFileName previous, boolean keepsMarker) {
+        if (calls.get((_, _) -> target.isOriginal())) {
+            restoreAliases();
+            if (!keepsMarker) removeMarker();
+            // A drop with an unknown outcome can take effect until a later change is committed.
+            if (calls.get((_, _) -> target.isOriginal())) {
+                discard(previous);
+                return "The collection was not changed.";
+            }
+        }
+        if (previous == null) {
+            calls.run((_, deadline) -> target.drop(deadline));
+            if (!keepsMarker) removeMarker();
+            return "The collection does not exist.";
+        }
+        load(SnapshotService.collectionOf(files.files(name, previous)), target);
+        restoreAliases();
+        if (!keepsMarker) removeMarker();
+        discard(previous);
+        return "Its previous contents were restored.";
     }
 
     /** Returns to the previous state if possible, and returns an error that says what remains. */
     private LynseException rollBack(
-            @Nullable SnapshotFileName previous, boolean interrupted, RuntimeException cause) {
+            RestoreTarget target,
+            @Nullable SnapshotFileName previous,
+            boolean keepsMarker,
+            RuntimeException cause) {
         String outcome;
         try {
-            if (previous == null) {
-                catalog.dropCollection(name, calls.deadline());
-                if (!interrupted) marker.remove(calls.deadline());
-                outcome = "The collection does not exist.";
-            } else {
-                CollectionSource saved = SnapshotService.collectionOf(files.files(name, previous));
-                new CollectionLoader(backend, calls, name, saved).loadMarked();
-                finish();
-                discard(previous);
-                outcome = "Its previous contents were restored.";
-            }
+            outcome = undo(target, previous, keepsMarker);
         } catch (RuntimeException rollBackFailed) {
             cause.addSuppressed(rollBackFailed);
-            outcome = "The collection is incomplete. Repeat the request.";
+            outcome =
+                    target.wasChangedByOthers()
+                            ? "It was deleted or re-created meanwhile, and was not rolled back. If"
+                                    + " no other restore is running, delete the marker collection "
+                                    + marker.name()
+                                    + "."
+                            : "The collection may be incomplete. Repeat the request.";
             if (previous != null)
-                outcome += " The snapshot " + previous + " has its previous contents.";
+                outcome += " The snapshot " + previous + " has the previous contents.";
         }
         log.atWarn().addKeyValue("target", name).setCause(cause).log("restore failed");
         String reason = cause instanceof LynseException ? cause.getMessage() : "internal error";

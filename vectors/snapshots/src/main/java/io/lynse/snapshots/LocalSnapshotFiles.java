@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -43,10 +44,22 @@ public final class LocalSnapshotFiles implements SnapshotFileStore {
 
     /** Writes a snapshot of a collection. */
     public SnapshotFile create(CollectionName collection) {
+        return write(
+                collection, (target, more) -> service.snapshotCollection(collection, target, more));
+    }
+
+    /** Like {@link #create}, as a step of a restore that is already admitted. */
+    SnapshotFile saveBeforeRestore(CollectionName collection) {
+        return write(
+                collection, (target, more) -> service.saveBeforeRestore(collection, target, more));
+    }
+
+    private SnapshotFile write(
+            CollectionName collection,
+            BiConsumer<SnapshotLocation, StagedDirectory.Content> writer) {
         SnapshotFileName name = SnapshotFileName.ofSnapshot(collection.collection());
         Path path = directory(collection).resolve(name.toString());
-        service.snapshotCollection(
-                collection,
+        writer.accept(
                 location(collection, name),
                 staged -> writeChecksum(staged, checksum(staged.path())));
         try {

@@ -8,15 +8,32 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * An empty collection that exists while a restore or an import is incomplete. It is stored and
  * replicated like the restored data, so a crash cannot leave a partial collection unmarked.
+ *
+ * <p>A marker blocks snapshots and exports, unless a {@link CollectionReplacement} has created it.
+ * A replacement marks the incomplete collection itself, so its marker only preserves the aliases.
  */
-final class RestoreMarker {
+public final class RestoreMarker {
+    /** The property with the aliases that a replacement must create again. */
+    static final String ALIASES = "aliases";
+
+    /** The property of a marker that does not block snapshots. */
+    private static final String REPLACEMENT = "replacement";
+
     private static final String NAME = "restore-incomplete";
     private static final String DESCRIPTION = "A restore or import is running or was interrupted";
     private static final int PREFIX_LENGTH_MAX = 96;
+    private static final CollectionSpec SPEC =
+            new CollectionSpec(0, ElementType.FLOAT32, DESCRIPTION);
 
     private final CatalogOperations catalog;
     private final CollectionName name;
@@ -50,17 +67,49 @@ final class RestoreMarker {
         return DESCRIPTION.equals(collection.description());
     }
 
+    /** Returns whether the properties could make a later restore create aliases. */
+    public static boolean recordsAliases(CollectionName collection, Set<?> propertyKeys) {
+        return collection.collection().endsWith("-" + NAME) && propertyKeys.contains(ALIASES);
+    }
+
+    boolean exists() {
+        return catalog.collectionExists(name) && isMarker(catalog.describeCollection(name));
+    }
+
+    boolean blocksSnapshots() {
+        return exists() && !catalog.properties(name).containsKey(REPLACEMENT);
+    }
+
+    /** Creates a marker that blocks snapshots, or makes the existing marker block them. */
     void create(Deadline deadline) {
-        var spec = new CollectionSpec(0, ElementType.FLOAT32, DESCRIPTION);
-        if (catalog.collectionExists(name) && !isMarker(catalog.describeCollection(name))) {
-            throw new LynseException(
-                    new LynseError.Conflict(
-                            "a restore needs the collection name "
-                                    + name
-                                    + " for its marker."
-                                    + " Restore under another name, or drop that collection."));
-        }
-        CollectionInfo _ = catalog.openCollection(name, spec, false, deadline);
+        requireNameAvailable();
+        CollectionInfo _ = catalog.openCollection(name, SPEC, false, deadline);
+        if (!blocksSnapshots())
+            catalog.updateProperties(name, Map.of(), List.of(REPLACEMENT), deadline);
+    }
+
+    /** Creates a marker that does not block snapshots. An existing marker stays as it is. */
+    void createForReplacement(Deadline deadline) {
+        requireNameAvailable();
+        if (exists()) return;
+        var definition =
+                new io.lynse.model.CollectionDefinition(
+                        SPEC,
+                        IndexMode.DEFAULT,
+                        IndexParameters.NONE,
+                        List.of(),
+                        Map.of(REPLACEMENT, "true"));
+        CollectionInfo _ = catalog.createCollection(name, definition, deadline);
+    }
+
+    private void requireNameAvailable() {
+        if (!catalog.collectionExists(name) || exists()) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "a restore needs the collection name "
+                                + name
+                                + " for its marker."
+                                + " Restore under another name, or drop that collection."));
     }
 
     void remove(Deadline deadline) {
@@ -68,8 +117,8 @@ final class RestoreMarker {
     }
 
     /** Refuses to copy data that is marked as incomplete. */
-    void requireAbsent() {
-        if (catalog.collectionExists(name)) requireComplete(catalog.describeCollection(name));
+    void requireNotBlocking() {
+        if (blocksSnapshots()) requireComplete(catalog.describeCollection(name));
     }
 
     static void requireComplete(CollectionInfo collection) {

@@ -7,6 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
 
 import org.slf4j.Logger;
@@ -16,8 +17,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Writes and loads snapshots and exports. A load verifies its whole source before it changes
@@ -68,18 +72,36 @@ public final class SnapshotService {
     void snapshotCollection(
             CollectionName name, SnapshotLocation target, StagedDirectory.Content more) {
         requireComplete(name);
-        snapshot(SnapshotManifest.COLLECTION, List.of(name), target, more);
+        write(
+                target,
+                snapshot(SnapshotManifest.COLLECTION, List.of(name), this::requireComplete, more));
+    }
+
+    /**
+     * Writes a snapshot within the admission slot of a restore, and ignores the collection's
+     * marker.
+     */
+    void saveBeforeRestore(
+            CollectionName name, SnapshotLocation target, StagedDirectory.Content more) {
+        StagedDirectory.write(
+                target,
+                snapshot(SnapshotManifest.COLLECTION, List.of(name), this::requireReadable, more));
     }
 
     public void snapshotDatabase(String database, SnapshotLocation target) {
         requireDatabase(database);
-        List<CollectionInfo> collections = catalog.listCollections(database);
+        List<CollectionInfo> collections = new ArrayList<>(catalog.listCollections(database));
+        // requireComplete judges the marker of an existing collection. Any other marker means that
+        // a collection may be missing.
+        Set<CollectionName> markerNames =
+                collections.stream()
+                        .map(info -> RestoreMarker.ofCollection(markers, info.name()).name())
+                        .collect(Collectors.toSet());
+        collections.removeIf(
+                info -> RestoreMarker.isMarker(info) && markerNames.contains(info.name()));
+        List<CollectionName> names = collections.stream().map(CollectionInfo::name).toList();
         collections.forEach(RestoreMarker::requireComplete);
-        snapshot(
-                SnapshotManifest.DATABASE,
-                collections.stream().map(CollectionInfo::name).toList(),
-                target,
-                _ -> {});
+        write(target, snapshot(SnapshotManifest.DATABASE, names, this::requireComplete, _ -> {}));
     }
 
     /** Returns the aliases of a database, which its snapshot does not contain. */
@@ -87,43 +109,58 @@ public final class SnapshotService {
         return List.copyOf(catalog.listAliases(database).keySet());
     }
 
-    private void snapshot(
+    private StagedDirectory.Content snapshot(
             String kind,
             List<CollectionName> names,
-            SnapshotLocation target,
+            Consumer<CollectionName> check,
             StagedDirectory.Content more) {
-        write(
-                target,
-                directory -> {
-                    var members = new ArrayList<SnapshotManifest.Member>();
-                    for (CollectionName name : names) {
-                        String file = "collection-" + members.size() + ".data";
-                        members.add(SnapshotDataFile.write(open(name), directory, file));
-                    }
-                    new SnapshotManifest(kind, members).write(directory);
-                    more.writeTo(directory);
-                });
+        return directory -> {
+            var members = new ArrayList<SnapshotManifest.Member>();
+            for (CollectionName name : names) {
+                String file = "collection-" + members.size() + ".data";
+                members.add(SnapshotDataFile.write(open(name, check), directory, file));
+            }
+            new SnapshotManifest(kind, members).write(directory);
+            more.writeTo(directory);
+        };
     }
 
     public void exportCollection(CollectionName name, SnapshotLocation target) {
         requireComplete(name);
-        write(target, directory -> ExportFiles.write(open(name), directory, json));
+        write(
+                target,
+                directory -> ExportFiles.write(open(name, this::requireComplete), directory, json));
     }
 
     private void write(SnapshotLocation target, StagedDirectory.Content content) {
         admission.run(() -> StagedDirectory.write(target, content));
     }
 
-    private LiveCollection open(CollectionName name) {
+    /** Checks twice, because a restore can end or start while the collection is opened. */
+    private LiveCollection open(CollectionName name, Consumer<CollectionName> check) {
+        check.accept(name);
         var collection = new LiveCollection(backend, calls, name);
-        requireComplete(name); // a restore may have started since the request was checked
+        check.accept(name);
         return collection;
     }
 
     private void requireComplete(CollectionName name) {
+        requireReadable(name);
+        RestoreMarker.ofCollection(markers, name).requireNotBlocking();
+    }
+
+    /** Like {@link #requireComplete}, but ignores the collection's own marker. */
+    private void requireReadable(CollectionName name) {
         RestoreMarker.requireComplete(catalog.describeCollection(name));
-        RestoreMarker.ofDatabase(markers, name.database()).requireAbsent();
-        RestoreMarker.ofCollection(markers, name).requireAbsent();
+        RestoreMarker.ofDatabase(markers, name.database()).requireNotBlocking();
+        if (!catalog.properties(name).containsKey(CollectionProperties.RESTORING)) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "the collection "
+                                + name
+                                + " is incomplete, because its restore is running or was"
+                                + " interrupted. Wait for the restore, repeat it, or delete the"
+                                + " collection."));
     }
 
     public void restoreCollection(CollectionName name, SnapshotLocation from, boolean overwrite) {
@@ -142,7 +179,7 @@ public final class SnapshotService {
                 name.toString(),
                 () -> {
                     CollectionSource source = collectionOf(from);
-                    verify(source, from);
+                    verify(name, source, from);
                     requireReplaceable(name, true);
                     new CollectionReplacement(backend, markers, calls, files, name).run(source);
                 });
@@ -165,7 +202,7 @@ public final class SnapshotService {
                     requireReplaceable(name, overwrite);
                     requireNameSupport(name);
                     CollectionSource source = files.get();
-                    verify(source, from);
+                    verify(name, source, from);
                     requireReplaceable(name, overwrite); // verification can take minutes
                     RestoreMarker marker = RestoreMarker.ofCollection(markers, name);
                     marker.create(calls.deadline());
@@ -199,7 +236,7 @@ public final class SnapshotService {
                                 new SnapshotDataFile(from, member));
                     }
                     sources.keySet().forEach(this::requireNameSupport);
-                    sources.values().forEach(source -> verify(source, from));
+                    sources.forEach((name, source) -> verify(name, source, from));
                     requireReplaceable(database, overwrite);
                     replaceDatabase(database, sources);
                 });
@@ -244,7 +281,15 @@ public final class SnapshotService {
         }
     }
 
-    private void verify(CollectionSource source, SnapshotLocation from) {
+    private void verify(CollectionName name, CollectionSource source, SnapshotLocation from) {
+        // The leader may not know the caller's limits, so this applies to every key.
+        if (RestoreMarker.recordsAliases(
+                name, source.definition().properties().values().keySet())) {
+            throw from.invalid(
+                    "the property 'aliases' is reserved in a collection with the name "
+                            + name
+                            + "; restore under another name");
+        }
         long rows = source.rowCount();
         requireWithin(from, "vector count", rows, "max_collection_vectors", settings.vectorsMax());
         requireWithin(

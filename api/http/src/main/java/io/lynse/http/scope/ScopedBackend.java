@@ -16,6 +16,7 @@ import io.lynse.backend.WriteOperations;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.model.AliasChange;
+import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionName;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -72,9 +74,21 @@ public final class ScopedBackend {
                 case CollectionName name when method.getName().equals("resolve") -> {
                     return catalog.resolve(name);
                 }
-                case CollectionName _ -> {
+                case CollectionName collection -> {
                     for (Object argument : requireNonNull(arguments)) {
                         if (argument instanceof CollectionName name) catalog.require(name);
+                    }
+                    switch (method.getName()) {
+                        case "updateProperties" ->
+                                catalog.requireSettable(
+                                        collection, ((Map<?, ?>) arguments[1]).keySet());
+                        case "createCollection" ->
+                                catalog.requireSettable(
+                                        collection,
+                                        ((CollectionDefinition) arguments[1])
+                                                .properties()
+                                                .keySet());
+                        default -> {}
                     }
                 }
                 case AliasChange change -> catalog.require(change);

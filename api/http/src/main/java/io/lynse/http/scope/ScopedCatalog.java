@@ -7,8 +7,10 @@ import io.lynse.model.AliasAction;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.snapshots.RestoreMarker;
 
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -61,6 +63,17 @@ record ScopedCatalog(CatalogOperations all, KeyScope scope) {
         } else {
             scope.require(name);
         }
+    }
+
+    /** A restore creates the aliases that its marker lists, without a check of their names. */
+    void requireSettable(CollectionName name, Set<?> properties) {
+        if (!scope.limitsCollections() || !RestoreMarker.recordsAliases(resolve(name), properties))
+            return;
+        throw new HttpRejection(
+                403,
+                "forbidden",
+                "The property 'aliases' of '%s' is reserved for restores. Use a key without collections=."
+                        .formatted(name.collection()));
     }
 
     /** Checks every name of the change, and the collections to which its aliases point before. */

@@ -61,6 +61,7 @@ class SnapshotRoutesIT {
     private Path keys;
     private Server node;
     private Api rest;
+    private int nativePort;
     private int grpcPort;
 
     @BeforeAll
@@ -72,6 +73,7 @@ class SnapshotRoutesIT {
                         "operator admin %s\napp read %s\ntenant admin %s databases=qdrant collections=own*\n"
                                 .formatted(ADMIN, READ, TENANT));
         List<Integer> ports = FreePorts.find(3);
+        nativePort = ports.get(0);
         grpcPort = ports.get(2);
         node =
                 Server.node(
@@ -203,6 +205,41 @@ class SnapshotRoutesIT {
 
         assertThat(contents(rest, "lost")).isEqualTo(original);
         assertThat(catalog.collectionExists(marker)).isFalse();
+    }
+
+    @Test
+    void aLimitedKeyRestoresTheAliasesOfAMarkerButCannotSetThem() throws IOException {
+        fill(rest, "own-crashed");
+        List<JsonNode> original = contents(rest, "own-crashed");
+        byte[] file =
+                download(
+                        rest,
+                        "own-crashed",
+                        call(rest, "POST /collections/own-crashed/snapshots", ""));
+        Api admin = api(nativePort);
+        Api tenant = rest.withKey(TENANT);
+        String marker =
+                "{'database_name':'qdrant','collection_name':'own-crashed-restore-incomplete',"
+                        + "'description':'A restore or import is running or was interrupted',"
+                        + "'properties':{'aliases':'outside'}}";
+        assertThat(send(admin.withKey(TENANT), "POST /required_collection", marker).status())
+                .isEqualTo(403);
+        send(admin, "POST /required_collection", marker).orFail("marker");
+
+        upload(tenant, "own-crashed", "", file).orFail("upload");
+
+        assertThat(contents(rest, "outside")).isEqualTo(original);
+        send(
+                        admin,
+                        "POST /required_collection",
+                        "{'database_name':'qdrant','collection_name':'own-crashed','properties':{'aliases':'x'}}")
+                .orFail("property");
+        byte[] listing =
+                download(
+                        rest,
+                        "own-crashed",
+                        call(rest, "POST /collections/own-crashed/snapshots", ""));
+        assertThat(upload(tenant, "own-x-restore-incomplete", "", listing).status()).isEqualTo(400);
     }
 
     @Test
