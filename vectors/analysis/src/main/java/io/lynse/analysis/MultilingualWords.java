@@ -25,6 +25,14 @@ final class MultilingualWords {
     /** A longer run is segmented in pieces, so that the work can be stopped. */
     private static final int PIECE_CHARS_MAX = 4096;
 
+    /**
+     * A longer word ends with a hash of its rest, because decomposition can expand a word 18 times.
+     * No term of a text match, which has at most 1,000 characters, reaches this length.
+     */
+    private static final int WORD_CHARS_MAX = 32_768;
+
+    private static final long HASH_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+
     private static final int SEGMENT_STEPS_PER_CHAR = 128;
     private static final int NORMALIZE_STEPS_PER_CHAR = 16;
 
@@ -73,8 +81,7 @@ final class MultilingualWords {
             boolean found;
             if (Unicode.HAN.contains(first)) {
                 to = Unicode.HAN.span(run, from, SpanCondition.SIMPLE);
-                String han = normalize(run.substring(from, to));
-                found = isQuery ? anySegment(han, this::anyPair) : anyPair(han);
+                found = anyHan(run, from, to);
             } else if (Unicode.KANA.contains(first)) {
                 to = Unicode.KANA.span(run, from, SpanCondition.SIMPLE);
                 String kana = Unicode.COMPOSER.normalize(run.substring(from, to));
@@ -91,10 +98,34 @@ final class MultilingualWords {
         return false;
     }
 
-    /** The pairs of a query's word imply its characters. */
-    private boolean anyPair(String han) {
+    /** Tests a run of Han characters in pieces. In a document, a pair can span two pieces. */
+    private boolean anyHan(String run, int start, int end) {
+        for (int from = start, to; from < end; from = to) {
+            to = pieceEnd(run, from, end);
+            boolean overlaps = !isQuery && from > start;
+            String han =
+                    normalize(
+                            run.substring(overlaps ? run.offsetByCodePoints(from, -1) : from, to));
+            if (isQuery ? anySegment(han, word -> anyPair(word, false)) : anyPair(han, overlaps))
+                return true;
+        }
+        return false;
+    }
+
+    private static int pieceEnd(String text, int from, int end) {
+        int to = Math.min(end, from + PIECE_CHARS_MAX);
+        return Character.isHighSurrogate(text.charAt(to - 1)) ? to - 1 : to;
+    }
+
+    /**
+     * The pairs of a query's word imply its characters.
+     *
+     * @param overlaps whether the first character was tested with the previous piece
+     */
+    private boolean anyPair(String han, boolean overlaps) {
         for (int previous = 0, at = 0, end; at < han.length(); previous = at, at = end) {
             end = han.offsetByCodePoints(at, 1);
+            if (at == 0 && overlaps) continue;
             if (at > 0 && passes(han.substring(previous, end))) return true;
             if ((!isQuery || end - at == han.length()) && passes(han.substring(at, end)))
                 return true;
@@ -110,8 +141,7 @@ final class MultilingualWords {
     private boolean anySegment(String text, Predicate<String> segmentTest) {
         if (segmenter == null) segmenter = BreakIterator.getWordInstance(ULocale.ROOT);
         for (int from = 0, to; from < text.length(); from = to) {
-            to = Math.min(text.length(), from + PIECE_CHARS_MAX);
-            if (Character.isHighSurrogate(text.charAt(to - 1))) to--;
+            to = pieceEnd(text, from, text.length());
             cost.accept(SEGMENT_STEPS_PER_CHAR * (to - from));
             String piece = text.substring(from, to);
             segmenter.setText(piece);
@@ -124,7 +154,8 @@ final class MultilingualWords {
 
     /** Decomposes each character alone, because ordering many marks takes quadratic time. */
     private String normalize(String word) {
-        var result = new StringBuilder(word.length());
+        var result = new StringBuilder(Math.min(word.length(), WORD_CHARS_MAX));
+        long restHash = 0;
         boolean dropsMarks = true;
         for (int at = 0; at < word.length(); at = word.offsetByCodePoints(at, 1)) {
             cost.accept(NORMALIZE_STEPS_PER_CHAR);
@@ -134,14 +165,18 @@ final class MultilingualWords {
             for (int i = 0; i < parts.length(); i = parts.offsetByCodePoints(i, 1)) {
                 int part = parts.codePointAt(i);
                 if (part == ARABIC_TATWEEL) continue;
-                if (!Unicode.NONSPACING_MARKS.contains(part)) {
-                    dropsMarks = Unicode.WITH_ACCENTS.contains(part);
-                    result.appendCodePoint(unify(part));
-                } else if (!dropsMarks) {
-                    result.appendCodePoint(part);
+                boolean isMark = Unicode.NONSPACING_MARKS.contains(part);
+                if (isMark && dropsMarks) continue;
+                if (!isMark) dropsMarks = Unicode.WITH_ACCENTS.contains(part);
+                int normal = isMark ? part : unify(part);
+                if (result.length() < WORD_CHARS_MAX) {
+                    result.appendCodePoint(normal);
+                } else {
+                    restHash = (restHash + normal) * HASH_MULTIPLIER;
                 }
             }
         }
+        if (restHash != 0) result.append('#').append(restHash);
         return result.toString();
     }
 

@@ -57,6 +57,31 @@ class AnalyzerTest {
     }
 
     @Test
+    void anExpandedWordIsBoundedAndDiffersFromOtherWords() {
+        String ligatures = "\uFDFA".repeat(5_000);
+        List<String> terms =
+                multilingualTerms(ligatures + "a " + ligatures + "b " + ligatures + "A");
+
+        assertThat(terms.stream().map(String::length)).hasSize(3).allMatch(chars -> chars < 33_000);
+        assertThat(terms.get(0)).isNotEqualTo(terms.get(1)).isEqualTo(terms.get(2));
+    }
+
+    @Test
+    void aLongHanRunKeepsEveryCharacterAndPair() {
+        var text = new StringBuilder();
+        var expected = new ArrayList<String>();
+        String previous = "";
+        for (int i = 0; i < 7_000; i++) {
+            String character = Character.toString((i % 2 == 0 ? 0x4E00 : 0x20000) + i);
+            if (i > 0) expected.add(previous + character);
+            expected.add(character);
+            text.append(character);
+            previous = character;
+        }
+        assertThat(multilingualTerms(text.toString())).isEqualTo(expected);
+    }
+
+    @Test
     void optionsSurviveARoundTrip() {
         List<String> options =
                 List.of(
@@ -86,6 +111,12 @@ class AnalyzerTest {
             })
     void refusesAnInvalidOption(String option) {
         assertThatIllegalArgumentException().isThrownBy(() -> Analysis.parse(List.of(option)));
+    }
+
+    private static List<String> multilingualTerms(String text) {
+        var terms = new ArrayList<String>();
+        analyzer("tokenizer=multilingual").anyTerm(text, _ -> {}, term -> !terms.add(term));
+        return terms;
     }
 
     static Analyzer analyzer(String options) {
