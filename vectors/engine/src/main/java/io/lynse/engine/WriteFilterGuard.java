@@ -48,9 +48,15 @@ final class WriteFilterGuard {
             Deadline deadline,
             Supplier<CompletableFuture<ApplyResult>> submission) {
         Filter filter = views.parse(where, memory, deadline);
-        long steps =
-                PARSE_STEPS_PER_CHAR * where.text().length()
-                        + trial(id, ids, filter, memory, deadline);
+        long steps = PARSE_STEPS_PER_CHAR * where.text().length();
+        // The value sets of a long filter stay on the heap during the trial.
+        long heldBytes = where.isLong() ? Filter.parseBytes(where) : 0;
+        memory.countHeap(heldBytes);
+        try {
+            steps += trial(id, ids, filter, memory, deadline);
+        } finally {
+            memory.uncountHeap(heldBytes);
+        }
         if (steps <= FAST_STEPS_MAX) return submission.get();
         awaitTurn(deadline);
         CompletableFuture<ApplyResult> result;

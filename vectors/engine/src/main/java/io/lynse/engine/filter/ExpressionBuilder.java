@@ -51,7 +51,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
      * Limits the total RE2/J program size of all regular expressions. Matching takes up to this
      * many steps per character.
      */
-    private static final int PATTERN_STEPS_MAX = 10_000;
+    static final int PATTERN_STEPS_MAX = 10_000;
 
     private static final Constant NULL = new Constant(null);
 

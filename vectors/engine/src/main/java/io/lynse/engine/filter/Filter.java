@@ -159,6 +159,11 @@ public final class Filter {
         return paths;
     }
 
+    /** Returns the total program size of the regular expressions. */
+    int patternSteps() {
+        return patternSteps;
+    }
+
     Expression condition() {
         return condition;
     }

@@ -2,6 +2,7 @@ package io.lynse.engine.filter;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.memtable.PartRows;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Condition;
@@ -21,15 +22,26 @@ public final class RowConditions {
     /**
      * Parses the conditions, and charges them to {@code memory}.
      *
-     * @throws LynseException InvalidArgument if one of them is invalid
+     * @throws LynseException InvalidArgument if one of them is invalid, or if their regular
+     *     expressions together exceed the limit of one filter
      */
     public RowConditions(List<Condition> conditions, RequestMemory memory, Deadline deadline) {
         this.deadline = deadline;
+        int patternSteps = 0;
         for (Condition condition : conditions) {
             if (filters.containsKey(condition)) continue;
             ComputePool.checkpoint();
             memory.countHeap(Filter.parseBytes(condition));
-            filters.put(condition, Filter.of(condition));
+            Filter filter = Filter.of(condition);
+            patternSteps += filter.patternSteps();
+            if (patternSteps > ExpressionBuilder.PATTERN_STEPS_MAX) {
+                throw new LynseException(
+                        LynseError.invalid(
+                                "formula",
+                                "Invalid argument: the regular expressions of the formula's filters"
+                                        + " are too large in total"));
+            }
+            filters.put(condition, filter);
         }
     }
 
