@@ -44,6 +44,11 @@ public record Condition(String text) {
         return text.length() > CHARS_MAX;
     }
 
+    /** Returns the size of the text in a message. */
+    public int utf8Bytes() {
+        return utf8Bytes(text);
+    }
+
     public FilterOutline outline() {
         return FilterOutline.of(text);
     }

@@ -3,6 +3,7 @@ package io.lynse.coordinator.database;
 import io.lynse.backend.FilterOperations;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.PageService;
+import io.lynse.coordinator.shardclient.MessageMemory;
 import io.lynse.coordinator.write.AttachmentWriteService;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
@@ -43,7 +44,13 @@ record ClusterFilters(CatalogLookup catalog, AttachmentWriteService writes, Page
             ReadContext reading,
             Deadline deadline) {
         return catalog.withCollection(
-                name, collection -> reads.count(collection, scope, reading, deadline));
+                name,
+                collection -> {
+                    int groups = collection.table().groups().size();
+                    try (var _ = MessageMemory.ofFilter(scope.where(), groups, memory)) {
+                        return reads.count(collection, scope, reading, deadline);
+                    }
+                });
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.WholeRow;
 import io.lynse.model.page.PageRequest;
@@ -40,28 +41,31 @@ public final class PageClient {
             PageRequest page,
             RequestMemory memory,
             Deadline deadline) {
-        var request = PageWire.request(collection, page).setFence(fence.toMessage()).build();
-        return calls.call(
-                CallErrors.Kind.READ,
-                () -> {
-                    ByteBuffer bytes =
-                            ChunkedDownload.readAll(calls.stub(deadline).readPage(request), memory);
-                    BulkMessage.Split split =
-                            BulkMessage.split(
-                                    bytes,
-                                    RowsReply.VECTORS_FIELD_NUMBER,
-                                    RowsReply.FIELDS_FIELD_NUMBER);
-                    // Attachments are on the heap as encoded bytes, as messages and as records.
-                    if (page.withAttachments()) memory.countHeap(3L * split.head().length);
-                    var reply =
-                            new Wire.ParsedRowsReply(
-                                    RowsReply.parseFrom(split.head()),
-                                    split.parts().get(0),
-                                    split.parts().get(1));
-                    memory.countHeap(
-                            reply.head().getStampClocksCount() * ShardClient.READ_ROW_BYTES);
-                    return calls.decode(reply, PageWire::page);
-                });
+        try (var _ = MessageMemory.ofFilter(page.scope().where(), memory)) {
+            var request = PageWire.request(collection, page).setFence(fence.toMessage()).build();
+            return calls.call(
+                    CallErrors.Kind.READ,
+                    () -> {
+                        ByteBuffer bytes =
+                                ChunkedDownload.readAll(
+                                        calls.stub(deadline).readPage(request), memory);
+                        BulkMessage.Split split =
+                                BulkMessage.split(
+                                        bytes,
+                                        RowsReply.VECTORS_FIELD_NUMBER,
+                                        RowsReply.FIELDS_FIELD_NUMBER);
+                        // Attachments are on the heap as encoded bytes, as messages and as records.
+                        if (page.withAttachments()) memory.countHeap(3L * split.head().length);
+                        var reply =
+                                new Wire.ParsedRowsReply(
+                                        RowsReply.parseFrom(split.head()),
+                                        split.parts().get(0),
+                                        split.parts().get(1));
+                        memory.countHeap(
+                                reply.head().getStampClocksCount() * ShardClient.READ_ROW_BYTES);
+                        return calls.decode(reply, PageWire::page);
+                    });
+        }
     }
 
     /** Reads live rows. The member must support {@link io.lynse.model.FormatLevel#ROW_CHANGES}. */
@@ -71,19 +75,24 @@ public final class PageClient {
             WholeRowRequest read,
             RequestMemory memory,
             Deadline deadline) {
-        var request = WholeRowWire.request(collection, read).setFence(fence.toMessage()).build();
-        return calls.call(
-                CallErrors.Kind.READ,
-                () -> {
-                    ByteBuffer bytes =
-                            ChunkedDownload.readAll(
-                                    calls.stub(deadline).readWholeRows(request), memory);
-                    try {
-                        return decodeWholeRows(bytes, memory);
-                    } finally {
-                        memory.free(bytes);
-                    }
-                });
+        Condition where =
+                read.selection() instanceof WholeRowRequest.Scan scan ? scan.where() : null;
+        try (var _ = MessageMemory.ofFilter(where, memory)) {
+            var request =
+                    WholeRowWire.request(collection, read).setFence(fence.toMessage()).build();
+            return calls.call(
+                    CallErrors.Kind.READ,
+                    () -> {
+                        ByteBuffer bytes =
+                                ChunkedDownload.readAll(
+                                        calls.stub(deadline).readWholeRows(request), memory);
+                        try {
+                            return decodeWholeRows(bytes, memory);
+                        } finally {
+                            memory.free(bytes);
+                        }
+                    });
+        }
     }
 
     private List<WholeRow> decodeWholeRows(ByteBuffer bytes, RequestMemory memory)

@@ -50,21 +50,26 @@ public final class SearchClient {
             TextQuery query,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                new BulkMessage(
-                        TextWire.request(collection, query).setFence(fence.toMessage()).build());
-        CorpusStatistics reply =
-                receive(
-                        () ->
-                                NodeCalls.exchange(
-                                        query.needsAnalysis()
-                                                ? calls.stub(deadline).readAnalyzedTextStatistics()
-                                                : calls.stub(deadline).readTextStatistics(),
-                                        request,
-                                        memory),
-                        CorpusStatistics.parser(),
-                        memory);
-        return calls.decode(reply, TextWire::statistics);
+        try (var _ = MessageMemory.ofFilter(query.where(), memory)) {
+            var request =
+                    new BulkMessage(
+                            TextWire.request(collection, query)
+                                    .setFence(fence.toMessage())
+                                    .build());
+            CorpusStatistics reply =
+                    receive(
+                            () ->
+                                    NodeCalls.exchange(
+                                            query.needsAnalysis()
+                                                    ? calls.stub(deadline)
+                                                            .readAnalyzedTextStatistics()
+                                                    : calls.stub(deadline).readTextStatistics(),
+                                            request,
+                                            memory),
+                            CorpusStatistics.parser(),
+                            memory);
+            return calls.decode(reply, TextWire::statistics);
+        }
     }
 
     /**
@@ -79,20 +84,22 @@ public final class SearchClient {
             @Nullable TextStatistics global,
             RequestMemory memory,
             Deadline deadline) {
-        var message = TextWire.request(collection, query).setFence(fence.toMessage());
-        if (global != null) message.setStatistics(TextWire.statistics(global));
-        var request = new BulkMessage(message.build());
-        return hits(
-                receive(
-                        () ->
-                                NodeCalls.exchange(
-                                        query.needsAnalysis()
-                                                ? calls.stub(deadline).searchAnalyzedText()
-                                                : calls.stub(deadline).searchText(),
-                                        request,
-                                        memory),
-                        SearchReply.parser(),
-                        memory));
+        try (var _ = MessageMemory.ofFilter(query.where(), memory)) {
+            var message = TextWire.request(collection, query).setFence(fence.toMessage());
+            if (global != null) message.setStatistics(TextWire.statistics(global));
+            var request = new BulkMessage(message.build());
+            return hits(
+                    receive(
+                            () ->
+                                    NodeCalls.exchange(
+                                            query.needsAnalysis()
+                                                    ? calls.stub(deadline).searchAnalyzedText()
+                                                    : calls.stub(deadline).searchText(),
+                                            request,
+                                            memory),
+                            SearchReply.parser(),
+                            memory));
+        }
     }
 
     /**
@@ -110,23 +117,25 @@ public final class SearchClient {
             @Nullable Condition corpus,
             RequestMemory memory,
             Deadline deadline) {
-        var options = SearchOptions.newBuilder().setCollectionId(collection.value());
-        if (corpus != null) options.setWhere(corpus.text());
-        var request =
-                new BulkMessage(sparseRequest(fence, field, query).setOptions(options).build());
-        SparseFrequencies reply =
-                receive(
-                        () ->
-                                NodeCalls.exchange(
-                                        corpus == null
-                                                ? calls.stub(deadline).readSparseStatistics()
-                                                : calls.stub(deadline)
-                                                        .readFilteredSparseStatistics(),
-                                        request,
-                                        memory),
-                        SparseFrequencies.parser(),
-                        memory);
-        return calls.decode(reply, AttachedVectorWire::statistics);
+        try (var _ = MessageMemory.ofFilter(corpus, memory)) {
+            var options = SearchOptions.newBuilder().setCollectionId(collection.value());
+            if (corpus != null) options.setWhere(corpus.text());
+            var request =
+                    new BulkMessage(sparseRequest(fence, field, query).setOptions(options).build());
+            SparseFrequencies reply =
+                    receive(
+                            () ->
+                                    NodeCalls.exchange(
+                                            corpus == null
+                                                    ? calls.stub(deadline).readSparseStatistics()
+                                                    : calls.stub(deadline)
+                                                            .readFilteredSparseStatistics(),
+                                            request,
+                                            memory),
+                            SparseFrequencies.parser(),
+                            memory);
+            return calls.decode(reply, AttachedVectorWire::statistics);
+        }
     }
 
     /** Runs a sparse search. A field has its own call, which an older member rejects. */
@@ -138,22 +147,24 @@ public final class SearchClient {
             Query.Options options,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                new BulkMessage(
-                        sparseRequest(fence, field, query)
-                                .setOptions(Wire.options(collection, options))
-                                .build());
-        return hits(
-                receive(
-                        () ->
-                                NodeCalls.exchange(
-                                        field == null
-                                                ? calls.stub(deadline).searchSparse()
-                                                : calls.stub(deadline).searchNamedSparse(),
-                                        request,
-                                        memory),
-                        SearchReply.parser(),
-                        memory));
+        try (var _ = MessageMemory.ofFilter(options.where(), memory)) {
+            var request =
+                    new BulkMessage(
+                            sparseRequest(fence, field, query)
+                                    .setOptions(Wire.options(collection, options))
+                                    .build());
+            return hits(
+                    receive(
+                            () ->
+                                    NodeCalls.exchange(
+                                            field == null
+                                                    ? calls.stub(deadline).searchSparse()
+                                                    : calls.stub(deadline).searchNamedSparse(),
+                                            request,
+                                            memory),
+                            SearchReply.parser(),
+                            memory));
+        }
     }
 
     /**
@@ -168,21 +179,24 @@ public final class SearchClient {
             Query query,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                SearchVectorFieldRequest.newBuilder()
-                        .setFence(fence.toMessage())
-                        .setOptions(Wire.options(collection, query.options()))
-                        .setField(field)
-                        .setVector(Wire.vector(query.vector()))
-                        .build();
-        SearchReply reply =
-                receive(
-                        () ->
-                                ChunkedDownload.readAll(
-                                        calls.stub(deadline).searchVectorField(request), memory),
-                        SearchReply.parser(),
-                        memory);
-        return new GroupHits(List.of(hits(reply)), reply.getHoldsTextIds());
+        try (var _ = MessageMemory.ofFilter(query.options().where(), memory)) {
+            var request =
+                    SearchVectorFieldRequest.newBuilder()
+                            .setFence(fence.toMessage())
+                            .setOptions(Wire.options(collection, query.options()))
+                            .setField(field)
+                            .setVector(Wire.vector(query.vector()))
+                            .build();
+            SearchReply reply =
+                    receive(
+                            () ->
+                                    ChunkedDownload.readAll(
+                                            calls.stub(deadline).searchVectorField(request),
+                                            memory),
+                            SearchReply.parser(),
+                            memory);
+            return new GroupHits(List.of(hits(reply)), reply.getHoldsTextIds());
+        }
     }
 
     /** Runs a scorer. The member must support {@link io.lynse.model.FormatLevel#SCORERS}. */
@@ -192,11 +206,10 @@ public final class SearchClient {
             ScoreRequest request,
             RequestMemory memory,
             Deadline deadline) {
-        var message = ScoreWire.request(collection, request).setFence(fence.toMessage()).build();
-        // The message and its encoded form exist until the call ends.
-        long messageBytes = 2L * message.getSerializedSize();
-        memory.countHeap(messageBytes);
-        try {
+        try (var charge = MessageMemory.ofVectors(request.scorer(), memory)) {
+            var message =
+                    ScoreWire.request(collection, request).setFence(fence.toMessage()).build();
+            charge.growTo(message.getSerializedSize());
             return hits(
                     receive(
                             () ->
@@ -206,8 +219,6 @@ public final class SearchClient {
                                             memory),
                             SearchReply.parser(),
                             memory));
-        } finally {
-            memory.uncountHeap(messageBytes);
         }
     }
 

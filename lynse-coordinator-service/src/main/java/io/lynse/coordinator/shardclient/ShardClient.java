@@ -15,6 +15,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
@@ -246,17 +247,19 @@ public final class ShardClient {
             Query query,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                SearchRequest.newBuilder()
-                        .setFence(fence.toMessage())
-                        .setOptions(Wire.options(collection, query.options()))
-                        .setVector(Wire.vector(query.vector()))
-                        .build();
-        SearchReply reply =
-                calls.call(CallErrors.Kind.READ, () -> transports.search(request, deadline));
-        memory.countHeap(QUERY_BYTES + HIT_COPIES * reply.getSerializedSize());
-        Hits hits = calls.decode(reply.getHits(), Wire::hits);
-        return new GroupHits(List.of(hits), reply.getHoldsTextIds());
+        try (var _ = MessageMemory.ofFilter(query.options().where(), memory)) {
+            var request =
+                    SearchRequest.newBuilder()
+                            .setFence(fence.toMessage())
+                            .setOptions(Wire.options(collection, query.options()))
+                            .setVector(Wire.vector(query.vector()))
+                            .build();
+            SearchReply reply =
+                    calls.call(CallErrors.Kind.READ, () -> transports.search(request, deadline));
+            memory.countHeap(QUERY_BYTES + HIT_COPIES * reply.getSerializedSize());
+            Hits hits = calls.decode(reply.getHits(), Wire::hits);
+            return new GroupHits(List.of(hits), reply.getHoldsTextIds());
+        }
     }
 
     /**
@@ -272,28 +275,33 @@ public final class ShardClient {
             Query.Options options,
             RequestMemory memory,
             Deadline deadline) {
-        var head =
-                BatchSearchRequest.newBuilder()
-                        .setFence(fence.toMessage())
-                        .setOptions(Wire.options(collection, options))
-                        .setQueries(queries.count())
-                        .setDimension(queries.dimension())
-                        .build();
-        var request =
-                new BulkMessage(
-                        head,
-                        List.of(
-                                new BulkMessage.Part(
-                                        BatchSearchRequest.VECTORS_FIELD_NUMBER, queries.data())));
-        return calls.call(
-                CallErrors.Kind.READ,
-                () -> {
-                    ByteBuffer all =
-                            NodeCalls.exchange(calls.stub(deadline).batchSearch(), request, memory);
-                    memory.countHeap(queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
-                    return BatchReplyReader.read(
-                            all, memory, hits -> calls.decode(hits, Wire::hits));
-                });
+        try (var _ = MessageMemory.ofFilter(options.where(), memory)) {
+            var head =
+                    BatchSearchRequest.newBuilder()
+                            .setFence(fence.toMessage())
+                            .setOptions(Wire.options(collection, options))
+                            .setQueries(queries.count())
+                            .setDimension(queries.dimension())
+                            .build();
+            var request =
+                    new BulkMessage(
+                            head,
+                            List.of(
+                                    new BulkMessage.Part(
+                                            BatchSearchRequest.VECTORS_FIELD_NUMBER,
+                                            queries.data())));
+            return calls.call(
+                    CallErrors.Kind.READ,
+                    () -> {
+                        ByteBuffer all =
+                                NodeCalls.exchange(
+                                        calls.stub(deadline).batchSearch(), request, memory);
+                        memory.countHeap(
+                                queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
+                        return BatchReplyReader.read(
+                                all, memory, hits -> calls.decode(hits, Wire::hits));
+                    });
+        }
     }
 
     /**
@@ -309,24 +317,27 @@ public final class ShardClient {
             boolean withFields,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                ReadRowsRequest.newBuilder()
-                        .setFence(fence.toMessage())
-                        .setCollectionId(collection.value())
-                        .setWithoutVectors(!withVectors)
-                        .setWithoutFields(!withFields);
-        Wire.select(request, selection);
-        return calls.call(
-                CallErrors.Kind.READ,
-                () -> {
-                    Wire.ParsedRowsReply answer =
-                            Wire.parseRowsReply(
-                                    ChunkedDownload.readAll(
-                                            calls.stub(deadline).readRows(request.build()),
-                                            memory));
-                    memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
-                    return calls.decode(answer, Wire::rows);
-                });
+        Condition where = selection instanceof RowSelection.Where(Condition filter) ? filter : null;
+        try (var _ = MessageMemory.ofFilter(where, memory)) {
+            var request =
+                    ReadRowsRequest.newBuilder()
+                            .setFence(fence.toMessage())
+                            .setCollectionId(collection.value())
+                            .setWithoutVectors(!withVectors)
+                            .setWithoutFields(!withFields);
+            Wire.select(request, selection);
+            return calls.call(
+                    CallErrors.Kind.READ,
+                    () -> {
+                        Wire.ParsedRowsReply answer =
+                                Wire.parseRowsReply(
+                                        ChunkedDownload.readAll(
+                                                calls.stub(deadline).readRows(request.build()),
+                                                memory));
+                        memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
+                        return calls.decode(answer, Wire::rows);
+                    });
+        }
     }
 
     /**

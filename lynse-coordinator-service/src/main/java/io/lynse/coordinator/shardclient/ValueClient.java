@@ -42,21 +42,23 @@ public final class ValueClient {
             int limit,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                ValueWire.facetRequest(collection, path, where, limit)
-                        .setFence(fence.toMessage())
-                        .build();
-        return calls.call(
-                CallErrors.Kind.READ,
-                () -> {
-                    ByteBuffer bytes =
-                            ChunkedDownload.readAll(
-                                    calls.stub(deadline).readFacet(request), memory);
-                    memory.countHeap(STRING_EXPANSION * bytes.remaining());
-                    var reply = ReadFacetReply.parseFrom(bytes);
-                    memory.countHeap(RESULT_BYTES * reply.getCountsCount());
-                    return calls.decode(reply, ValueWire::counts);
-                });
+        try (var _ = MessageMemory.ofFilter(where, memory)) {
+            var request =
+                    ValueWire.facetRequest(collection, path, where, limit)
+                            .setFence(fence.toMessage())
+                            .build();
+            return calls.call(
+                    CallErrors.Kind.READ,
+                    () -> {
+                        ByteBuffer bytes =
+                                ChunkedDownload.readAll(
+                                        calls.stub(deadline).readFacet(request), memory);
+                        memory.countHeap(STRING_EXPANSION * bytes.remaining());
+                        var reply = ReadFacetReply.parseFrom(bytes);
+                        memory.countHeap(RESULT_BYTES * reply.getCountsCount());
+                        return calls.decode(reply, ValueWire::counts);
+                    });
+        }
     }
 
     public List<OrderedId> orderBy(
@@ -67,20 +69,22 @@ public final class ValueClient {
             int limit,
             RequestMemory memory,
             Deadline deadline) {
-        var request =
-                ValueWire.orderRequest(collection, order, where, limit)
-                        .setFence(fence.toMessage())
-                        .build();
-        return calls.call(
-                CallErrors.Kind.READ,
-                () -> {
-                    ByteBuffer bytes =
-                            ChunkedDownload.readAll(
-                                    calls.stub(deadline).readOrdered(request), memory);
-                    memory.countHeap(STRING_EXPANSION * bytes.remaining());
-                    var reply = ReadOrderedReply.parseFrom(bytes);
-                    memory.countHeap(RESULT_BYTES * reply.getRowsCount());
-                    return calls.decode(reply, ValueWire::rows);
-                });
+        try (var _ = MessageMemory.ofFilter(where, memory)) {
+            var request =
+                    ValueWire.orderRequest(collection, order, where, limit)
+                            .setFence(fence.toMessage())
+                            .build();
+            return calls.call(
+                    CallErrors.Kind.READ,
+                    () -> {
+                        ByteBuffer bytes =
+                                ChunkedDownload.readAll(
+                                        calls.stub(deadline).readOrdered(request), memory);
+                        memory.countHeap(STRING_EXPANSION * bytes.remaining());
+                        var reply = ReadOrderedReply.parseFrom(bytes);
+                        memory.countHeap(RESULT_BYTES * reply.getRowsCount());
+                        return calls.decode(reply, ValueWire::rows);
+                    });
+        }
     }
 }

@@ -1,10 +1,12 @@
 package io.lynse.shard.grpc;
 
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 
 import io.grpc.stub.StreamObserver;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.Chunk;
@@ -52,12 +54,20 @@ final class ReadCalls {
         return Replies.decode("collection_id", () -> new CollectionId(collection));
     }
 
+    /** Charges a request that is large enough for a long filter. A decoded string can double. */
+    static void countRequest(MessageLite request, RequestMemory memory) {
+        int bytes = request.getSerializedSize();
+        if (bytes > Condition.CHARS_MAX) memory.countHeap((long) Character.BYTES * bytes);
+    }
+
     /** Sends a response that fits into one message. */
-    <R> void respond(StreamObserver<R> reply, Function<RequestMemory, R> handler) {
+    <R> void respond(
+            MessageLite request, StreamObserver<R> reply, Function<RequestMemory, R> handler) {
         Replies.respond(
                 Replies.toleratingCancel(reply),
                 () -> {
                     try (RequestMemory memory = memoryFactory.get()) {
+                        countRequest(request, memory);
                         return handler.apply(memory);
                     }
                 });
@@ -65,9 +75,18 @@ final class ReadCalls {
 
     /** Sends a response in chunks. Its memory is freed after the last chunk. */
     void respondInChunks(
-            StreamObserver<Chunk> reply, Function<RequestMemory, BulkMessage> handler) {
+            MessageLite request,
+            StreamObserver<Chunk> reply,
+            Function<RequestMemory, BulkMessage> handler) {
         RequestMemory memory = memoryFactory.get();
-        new ChunkedReply(reply).send(executor, memory, () -> handler.apply(memory));
+        new ChunkedReply(reply)
+                .send(
+                        executor,
+                        memory,
+                        () -> {
+                            countRequest(request, memory);
+                            return handler.apply(memory);
+                        });
     }
 
     /** Receives a request in chunks, and sends the response in chunks. */

@@ -215,11 +215,12 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     private SearchReply searchReply(SearchRequest request, Deadline deadline) {
-        ReadFence fence = request.getFence();
-        member.read(Fences.fence(fence), Fences.consistency(fence), deadline);
-        CollectionId collection = collection(request.getOptions().getCollectionId());
-        float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
         try (RequestMemory memory = memoryFactory.forRead()) {
+            ReadCalls.countRequest(request, memory);
+            ReadFence fence = request.getFence();
+            member.read(Fences.fence(fence), Fences.consistency(fence), deadline);
+            CollectionId collection = collection(request.getOptions().getCollectionId());
+            float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
             var hits =
                     engine.search(
                             collection,
@@ -248,6 +249,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 assembled.parse(
                         BatchSearchRequest.parser(), BatchSearchRequest.VECTORS_FIELD_NUMBER);
         BatchSearchRequest request = parsed.message();
+        ReadCalls.countRequest(request, assembled.memory());
         requireReadable(request.getFence());
         CollectionId collection = collection(request.getOptions().getCollectionId());
         Vectors queries =
@@ -280,7 +282,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void readRows(ReadRowsRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> rowsReply(request, memory));
+        reads.respondInChunks(request, reply, memory -> rowsReply(request, memory));
     }
 
     private BulkMessage rowsReply(ReadRowsRequest request, RequestMemory memory) {
@@ -343,42 +345,43 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void searchVectorField(SearchVectorFieldRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> searches.searchVectorField(request, memory));
+        reads.respondInChunks(
+                request, reply, memory -> searches.searchVectorField(request, memory));
     }
 
     @Override
     public void readPage(ReadPageRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> pages.readPage(request, memory));
+        reads.respondInChunks(request, reply, memory -> pages.readPage(request, memory));
     }
 
     @Override
     public void readWholeRows(ReadWholeRowsRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> pages.readWholeRows(request, memory));
+        reads.respondInChunks(request, reply, memory -> pages.readWholeRows(request, memory));
     }
 
     @Override
     public void countRows(CountRowsRequest request, StreamObserver<CountRowsReply> reply) {
-        reads.respond(reply, memory -> pages.countRows(request, memory));
+        reads.respond(request, reply, memory -> pages.countRows(request, memory));
     }
 
     @Override
     public void readBlob(ReadBlobRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> blobs.readBlob(request, memory));
+        reads.respondInChunks(request, reply, memory -> blobs.readBlob(request, memory));
     }
 
     @Override
     public void readFacet(ReadFacetRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> values.readFacet(request, memory));
+        reads.respondInChunks(request, reply, memory -> values.readFacet(request, memory));
     }
 
     @Override
     public void readOrdered(ReadOrderedRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> values.readOrdered(request, memory));
+        reads.respondInChunks(request, reply, memory -> values.readOrdered(request, memory));
     }
 
     @Override
     public void listBlobKeys(ListBlobKeysRequest request, StreamObserver<Chunk> reply) {
-        reads.respondInChunks(reply, memory -> blobs.listBlobKeys(request, memory));
+        reads.respondInChunks(request, reply, memory -> blobs.listBlobKeys(request, memory));
     }
 
     @Override
