@@ -1,6 +1,5 @@
 package io.lynse.qdrant.collection;
 
-import io.lynse.analysis.Analysis;
 import io.lynse.backend.Backend;
 import io.lynse.http.route.RouteContext;
 import io.lynse.model.Condition;
@@ -86,7 +85,7 @@ public final class PayloadIndexes {
                 };
         if (type == null)
             return PayloadSchemaInfo.newBuilder().setDataType(declaredType(request)).build();
-        Analysis _ = TextIndexes.analysis(params.getTextIndexParams());
+        TextIndexes.validate(params.getTextIndexParams());
         IntegerIndexParams integer = params.getIntegerIndexParams();
         if (integer.hasLookup()
                 && integer.hasRange()

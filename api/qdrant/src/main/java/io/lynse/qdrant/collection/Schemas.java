@@ -86,6 +86,7 @@ public final class Schemas {
         try {
             CollectionName name = backend.catalog().resolve(given);
             CollectionInfo info = backend.catalog().describeCollection(name);
+            call.foundCollection().set(true);
             var settings = new Settings(backend.catalog().properties(name));
             if (settings.properties().containsKey(CollectionProperties.RESTORING)) {
                 throw new HttpRejection(

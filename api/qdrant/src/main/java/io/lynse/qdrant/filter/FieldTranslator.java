@@ -21,6 +21,7 @@ import io.qdrant.client.grpc.Common.ValuesCount;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +40,7 @@ final class FieldTranslator {
     private final Operand path;
     private final TextMatch text;
     private final UuidMatch uuids;
+    private final FilterSize size;
 
     /** How a list compares UUIDs. On a uuid index, the case and the hyphens do not matter. */
     enum UuidMatch {
@@ -53,11 +55,12 @@ final class FieldTranslator {
     /**
      * @param key the normalized path
      */
-    FieldTranslator(String key, TextMatch text, UuidMatch uuids) {
+    FieldTranslator(String key, TextMatch text, UuidMatch uuids, FilterSize size) {
         this.key = key;
         this.path = Operand.of(key);
         this.text = text;
         this.uuids = uuids;
+        this.size = size;
     }
 
     /**
@@ -99,13 +102,13 @@ final class FieldTranslator {
 
     private FilterTerm match(Match match) {
         return switch (match.getMatchValueCase()) {
-            case KEYWORD -> anyIn(Stream.of(match.getKeyword()));
-            case INTEGER -> anyIn(Stream.of(match.getInteger()));
-            case BOOLEAN -> anyIn(Stream.of(match.getBoolean()));
-            case KEYWORDS -> anyIn(match.getKeywords().getStringsList().stream());
-            case INTEGERS -> anyIn(match.getIntegers().getIntegersList().stream());
-            case EXCEPT_KEYWORDS -> anyNotIn(match.getExceptKeywords().getStringsList().stream());
-            case EXCEPT_INTEGERS -> anyNotIn(match.getExceptIntegers().getIntegersList().stream());
+            case KEYWORD -> anyIn(List.of(match.getKeyword()));
+            case INTEGER -> anyIn(List.of(match.getInteger()));
+            case BOOLEAN -> anyIn(List.of(match.getBoolean()));
+            case KEYWORDS -> anyIn(match.getKeywords().getStringsList());
+            case INTEGERS -> anyIn(match.getIntegers().getIntegersList());
+            case EXCEPT_KEYWORDS -> anyNotIn(match.getExceptKeywords().getStringsList());
+            case EXCEPT_INTEGERS -> anyNotIn(match.getExceptIntegers().getIntegersList());
             case TEXT -> text.allWords(match.getText());
             case TEXT_ANY -> text.anyWord(match.getTextAny());
             case PHRASE -> text.phrase(match.getPhrase());
@@ -117,14 +120,14 @@ final class FieldTranslator {
         };
     }
 
-    FilterTerm anyIn(Stream<?> values) {
+    FilterTerm anyIn(Collection<?> values) {
         List<Operand> options = literals(values).toList();
         return uuids == UuidMatch.OPERATOR
                 ? FilterTerm.anyUuidIn(path, options)
                 : FilterTerm.anyIn(path, options);
     }
 
-    FilterTerm anyNotIn(Stream<?> values) {
+    FilterTerm anyNotIn(Collection<?> values) {
         return FilterTerm.call(
                 uuids == UuidMatch.OPERATOR
                         ? TypedOperator.ANY_UUID_NOT_IN
@@ -132,8 +135,12 @@ final class FieldTranslator {
                 Stream.concat(Stream.of(path), literals(values)).toList());
     }
 
-    private Stream<Operand> literals(Stream<?> values) {
-        return values.flatMap(this::spellings).map(FieldTranslator::literal);
+    private Stream<Operand> literals(Collection<?> values) {
+        size.addValues(values.size());
+        for (Object value : values) {
+            if (value instanceof String string) size.addValueChars(string.length());
+        }
+        return values.stream().flatMap(this::spellings).map(FieldTranslator::literal);
     }
 
     private Stream<?> spellings(Object value) {
@@ -237,7 +244,7 @@ final class FieldTranslator {
         return FilterTerm.call(TypedOperator.ANY_GEO_POLYGON, arguments);
     }
 
-    private static Operand ring(String name, GeoLineString line) {
+    private Operand ring(String name, GeoLineString line) {
         List<GeoPoint> points = line.getPointsList();
         String invalid = "filter: geo_polygon." + name + ": polygon invalid, ";
         if (points.size() < RING_POINTS_MIN || points.size() > RING_POINTS_MAX) {
@@ -251,11 +258,13 @@ final class FieldTranslator {
                         > Math.ulp(1.0)) {
             throw QdrantErrors.wrongInput(invalid + "the first and the last point must be equal");
         }
-        return Operand.of(
+        String ring =
                 points.stream()
                         .map(FieldTranslator::point)
                         .map(degrees -> degrees.getFirst() + " " + degrees.getLast())
-                        .collect(Collectors.joining(",")));
+                        .collect(Collectors.joining(","));
+        size.addValueChars(ring.length());
+        return Operand.of(ring);
     }
 
     /** Returns two arguments: the latitude and the longitude. */

@@ -35,6 +35,9 @@ public final class FilterTranslator {
     /** The maximum number of conditions. Alternative values of one key, or ids, count as one. */
     public static final int CONDITIONS_MAX = Condition.OPERANDS_MAX;
 
+    /** The maximum number of ids and listed values. It leaves room for those that a query adds. */
+    public static final int VALUES_MAX = 200_000;
+
     private static final String KEY_FIELD = "filter.key";
 
     private final Schema schema;
@@ -45,7 +48,14 @@ public final class FilterTranslator {
     /** How the fields with a uuid index are matched. */
     private final UuidMatch uuids;
 
-    private FilterTranslator(Schema schema, String prefix, UuidMatch uuids) {
+    private final FilterSize size;
+
+    private FilterTranslator(Schema schema, UuidMatch uuids) {
+        this(schema, "", uuids, new FilterSize());
+    }
+
+    private FilterTranslator(Schema schema, String prefix, UuidMatch uuids, FilterSize size) {
+        this.size = size;
         this.uuids = uuids;
         this.schema = schema;
         this.prefix = prefix;
@@ -57,7 +67,7 @@ public final class FilterTranslator {
      * @throws HttpRejection if the filter is invalid, unsupported or too large
      */
     public static @Nullable Condition translate(Filter filter, Schema schema) {
-        FilterTerm term = new FilterTranslator(schema, "", UuidMatch.OPERATOR).filter(filter, 1);
+        FilterTerm term = new FilterTranslator(schema, UuidMatch.OPERATOR).filter(filter, 1);
         if (term.equals(FilterTerm.TRUE)) return null;
         Condition condition = toCondition(term);
         if (condition.isLong()
@@ -65,9 +75,7 @@ public final class FilterTranslator {
             return condition;
         // A filter that is short enough for an older member must also work during an upgrade.
         String spelled =
-                new FilterTranslator(schema, "", UuidMatch.LISTED_SPELLINGS)
-                        .filter(filter, 1)
-                        .text();
+                new FilterTranslator(schema, UuidMatch.LISTED_SPELLINGS).filter(filter, 1).text();
         return spelled.length() <= Condition.CHARS_MAX ? new Condition(spelled) : condition;
     }
 
@@ -76,24 +84,38 @@ public final class FilterTranslator {
      * Unlike a Qdrant filter, the list can contain both types.
      */
     public static Condition anyIn(String key, Collection<Object> values) {
-        return toCondition(exactValues(key).anyIn(values.stream()));
+        return toCondition(exactValues(key).anyIn(values));
     }
 
     /** Like {@link #anyIn}, for the points that have any other value there. */
     public static Condition anyNotIn(String key, Collection<Object> values) {
-        return toCondition(exactValues(key).anyNotIn(values.stream()));
+        return toCondition(exactValues(key).anyNotIn(values));
     }
 
     private static FieldTranslator exactValues(String key) {
+        var size = new FilterSize();
         return new FieldTranslator(
                 PayloadPath.normalize(KEY_FIELD, key),
-                new TextMatch(path(key), null, false),
-                UuidMatch.EXACT);
+                new TextMatch(path(key), null, false, size),
+                UuidMatch.EXACT,
+                size);
     }
 
     private static Condition toCondition(FilterTerm term) {
         if (TermCounts.operands(term) > CONDITIONS_MAX) throw tooManyConditions();
-        String text = term.text();
+        return toCondition(term.text());
+    }
+
+    /** Returns the conjunction, or throws Qdrant's error if it is too long. */
+    public static Condition and(Condition first, Condition second) {
+        return toCondition(
+                FilterTerm.all(
+                                FilterTerm.verbatim(first.text()),
+                                FilterTerm.verbatim(second.text()))
+                        .text());
+    }
+
+    private static Condition toCondition(String text) {
         try {
             return new Condition(text);
         } catch (LynseException refused) {
@@ -118,11 +140,9 @@ public final class FilterTranslator {
 
     static HttpRejection tooLong() {
         return QdrantErrors.badRequest(
-                "filter: a filter can have %d ids and listed values with %d MiB in total, and about %d characters in its other conditions; split the request"
+                "filter: a filter can have %d ids and listed values with %d MiB in total, and about %d characters in its other conditions. A prefetch includes the filters of the queries around it. Split the request"
                         .formatted(
-                                Condition.LIST_VALUES_MAX,
-                                Condition.UTF8_BYTES_MAX >> 20,
-                                Condition.CHARS_MAX));
+                                VALUES_MAX, Condition.UTF8_BYTES_MAX >> 20, Condition.CHARS_MAX));
     }
 
     private FilterTerm filter(Filter filter, int depth) {
@@ -186,8 +206,9 @@ public final class FilterTranslator {
                 PayloadPath.index(schema, prefix + key, PayloadSchemaType.Uuid) != null;
         return new FieldTranslator(
                         key,
-                        new TextMatch(Operand.of(key), index, isNested()),
-                        hasUuidIndex ? uuids : UuidMatch.EXACT)
+                        new TextMatch(Operand.of(key), index, isNested(), size),
+                        hasUuidIndex ? uuids : UuidMatch.EXACT,
+                        size)
                 .translate(field);
     }
 
@@ -202,7 +223,7 @@ public final class FilterTranslator {
         String key = PayloadPath.normalize(KEY_FIELD, nested.getKey());
         var inner =
                 new FilterTranslator(
-                        schema, prefix + key + (key.endsWith("[]") ? "." : "[]."), uuids);
+                        schema, prefix + key + (key.endsWith("[]") ? "." : "[]."), uuids, size);
         return new FilterTerm.Call(
                 TypedOperator.ANY_OBJECT,
                 List.of(Operand.of(key)),
@@ -215,6 +236,7 @@ public final class FilterTranslator {
     }
 
     private FilterTerm hasPointId(List<PointId> points) {
+        size.addValues(points.size());
         List<RowId> ids = PointIds.toRowIds(points, schema);
         return isNested() ? FilterTerm.FALSE : FilterTerm.hasId(ids);
     }

@@ -9,16 +9,31 @@ import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.TextIndexParams;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** Translates the settings of a text index. */
 public final class TextIndexes {
     private static final int STOP_WORD_CHARS_MAX = 256;
+    private static final int STOP_WORDS_MAX = 5_000;
+    private static final int STOP_WORDS_TOTAL_CHARS_MAX = 50_000;
 
     private TextIndexes() {}
 
+    /** Validates a new index. Its custom stop words must fit into the filter of a text match. */
+    public static void validate(TextIndexParams index) {
+        List<String> words = index.getStopwords().getCustomList();
+        if (words.size() > STOP_WORDS_MAX
+                || words.stream().mapToLong(String::length).sum() > STOP_WORDS_TOTAL_CHARS_MAX) {
+            throw invalid(
+                    "stopwords.custom can have at most %d words with %d characters in total"
+                            .formatted(STOP_WORDS_MAX, STOP_WORDS_TOTAL_CHARS_MAX));
+        }
+        Analysis _ = analysis(index);
+    }
+
     /** Returns the analysis of a text index, or throws Qdrant's error for an invalid setting. */
-    public static Analysis analysis(TextIndexParams index) {
+    static Analysis analysis(TextIndexParams index) {
         var stopWords = new HashSet<>(index.getStopwords().getCustomList());
         if (stopWords.stream().anyMatch(word -> word.length() > STOP_WORD_CHARS_MAX))
             throw invalid("a stop word can have at most " + STOP_WORD_CHARS_MAX + " characters");

@@ -25,8 +25,9 @@ import java.util.regex.Pattern;
  * @param path the path argument of the operators
  * @param index the settings of the path's text index, or null if it has none
  * @param isNested whether the match is inside a nested condition
+ * @param size the running size of the whole filter
  */
-record TextMatch(Operand path, @Nullable TextIndexParams index, boolean isNested) {
+record TextMatch(Operand path, @Nullable TextIndexParams index, boolean isNested, FilterSize size) {
     private static final Pattern WHITESPACE = Pattern.compile("\\p{IsWhite_Space}+");
     private static final Pattern NOT_A_WORD = Pattern.compile("[^\\p{IsAlphabetic}\\p{N}]+");
 
@@ -88,7 +89,7 @@ record TextMatch(Operand path, @Nullable TextIndexParams index, boolean isNested
     private FilterTerm textMatch(Analysis analysis, String mode, String text) {
         var arguments = new ArrayList<>(List.of(path, Operand.of(mode), literal(text)));
         for (String option : analysis.options()) arguments.add(Operand.of(option));
-        return FilterTerm.call(TypedOperator.TEXT_MATCH, arguments);
+        return call(TypedOperator.TEXT_MATCH, arguments);
     }
 
     private FilterTerm anyText(Analysis analysis, String mode, List<String> tokens) {
@@ -96,7 +97,12 @@ record TextMatch(Operand path, @Nullable TextIndexParams index, boolean isNested
                 new ArrayList<>(List.of(path, Operand.of(mode), literal(String.join(" ", tokens))));
         if (analysis.tokenizer() == Tokenizer.WHITESPACE) arguments.add(Operand.of("whitespace"));
         if (!analysis.lowercases()) arguments.add(Operand.of("case_sensitive"));
-        return FilterTerm.call(TypedOperator.ANY_TEXT, arguments);
+        return call(TypedOperator.ANY_TEXT, arguments);
+    }
+
+    private FilterTerm call(TypedOperator operator, List<Operand> arguments) {
+        for (Operand argument : arguments) size.addTextChars(argument.toString().length());
+        return FilterTerm.call(operator, arguments);
     }
 
     /** Returns the tokens of a query that are within the length limits, in their original case. */

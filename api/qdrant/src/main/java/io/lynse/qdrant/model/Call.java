@@ -4,15 +4,27 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /**
  * The context of one request.
  *
  * @param database the one database that the API serves
  * @param memory the budget to which large intermediate results are charged
+ * @param foundCollection is set once the request has found its collection
  */
-public record Call(String database, RequestMemory memory, ReadContext reading, Deadline deadline) {
+public record Call(
+        String database,
+        RequestMemory memory,
+        ReadContext reading,
+        Deadline deadline,
+        AtomicBoolean foundCollection) {
+    public Call(String database, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        this(database, memory, reading, deadline, new AtomicBoolean());
+    }
+
     /** Returns this context with other memory, for one step of a long request. */
     public Call with(RequestMemory stepMemory) {
-        return new Call(database, stepMemory, reading, deadline);
+        return new Call(database, stepMemory, reading, deadline, foundCollection);
     }
 }

@@ -2,7 +2,6 @@ package io.lynse.qdrant.query;
 
 import io.lynse.model.Condition;
 import io.lynse.model.RowId;
-import io.lynse.model.filter.FilterTerm;
 import io.lynse.qdrant.filter.FilterTranslator;
 
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,16 @@ final class Conditions {
     static @Nullable Condition and(@Nullable Condition first, @Nullable Condition second) {
         if (first == null) return second;
         if (second == null) return first;
-        return FilterTerm.all(FilterTerm.verbatim(first.text()), FilterTerm.verbatim(second.text()))
-                .toCondition();
+        return FilterTranslator.and(first, second);
+    }
+
+    static long heapBytes(@Nullable Condition where) {
+        return where == null ? 0 : (long) Character.BYTES * where.text().length();
+    }
+
+    /** Returns the heap that {@link #and} adds to that of its arguments. */
+    static long andBytes(@Nullable Condition first, @Nullable Condition second) {
+        return first == null || second == null ? 0 : heapBytes(first) + heapBytes(second);
     }
 
     static @Nullable Condition lacksId(Collection<RowId> ids) {

@@ -44,6 +44,7 @@ final class GroupRunner {
     /** Returns the hits by key, with the best group first. */
     Map<Object, List<Hit>> run(Stage query) {
         Stage stage = query.and(FilterTranslator.translate(grouping.hasValue(), schema));
+        call.memory().countHeap(Conditions.heapBytes(stage.where()));
         return stage.prefetches().isEmpty() && !(stage.scoring() instanceof Scoring.Diverse)
                 ? byNarrowing(stage)
                 : byWidening(stage);
@@ -141,6 +142,8 @@ final class GroupRunner {
 
     private Round read(Stage stage, int limit) {
         try (RequestMemory memory = call.memory().sibling()) {
+            // A round adds its keys to a copy of the filter.
+            memory.countHeap(Conditions.heapBytes(stage.where()));
             Call step = call.with(memory);
             List<Hit> hits =
                     new StageRunner(backend, limits, schema, step)

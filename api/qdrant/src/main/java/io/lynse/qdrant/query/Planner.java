@@ -1,5 +1,6 @@
 package io.lynse.qdrant.query;
 
+import io.lynse.model.Condition;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
@@ -16,6 +17,7 @@ import io.lynse.qdrant.model.VectorSpace;
 import io.lynse.qdrant.point.Orderings;
 import io.qdrant.client.grpc.Collections.Datatype;
 import io.qdrant.client.grpc.Collections.Distance;
+import io.qdrant.client.grpc.Common.Filter;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.Points.ContextInput;
@@ -31,6 +33,8 @@ import io.qdrant.client.grpc.Points.RelevanceFeedbackInput;
 import io.qdrant.client.grpc.Points.Rrf;
 import io.qdrant.client.grpc.Points.SearchParams;
 import io.qdrant.client.grpc.Points.VectorInput;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +60,7 @@ final class Planner {
         /** Returns the points that exist, with their vectors of one name. */
         List<WholeRow> points(Schema collection, List<RowId> ids, String vectorName);
 
-        /** Charges the request for a copy of a vector. */
+        /** Charges the request for a copy of a vector or a filter. */
         default void countCopy(long bytes) {}
 
         /** Computes the {@linkplain Examples#average average} within the limits of the request. */
@@ -120,15 +124,19 @@ final class Planner {
         return new Stage(
                 scoring,
                 prefetches,
-                request.hasFilter()
-                        ? FilterTranslator.translate(request.getFilter(), schema)
-                        : null,
+                request.hasFilter() ? translate(request.getFilter()) : null,
                 limit,
                 request.hasScoreThreshold() ? Float.valueOf(request.getScoreThreshold()) : null,
                 request.getParams().getIdf().hasCorpus()
-                        ? FilterTranslator.translate(
-                                request.getParams().getIdf().getCorpus(), schema)
+                        ? translate(request.getParams().getIdf().getCorpus())
                         : null);
+    }
+
+    /** A text match includes the stop words of its index, so it can exceed the request by far. */
+    private @Nullable Condition translate(Filter filter) {
+        Condition where = FilterTranslator.translate(filter, schema);
+        lookup.countCopy(Conditions.heapBytes(where));
+        return where;
     }
 
     private void validate(PrefetchQuery request) {

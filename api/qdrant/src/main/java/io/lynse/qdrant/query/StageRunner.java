@@ -61,8 +61,12 @@ final class StageRunner {
     List<Hit> run(Stage stage, boolean wantsFields) {
         reader.checkDeadline();
         List<List<Hit>> sources = new ArrayList<>(stage.prefetches().size());
-        for (Stage prefetch : stage.prefetches())
+        for (Stage prefetch : stage.prefetches()) {
+            long filterBytes = Conditions.andBytes(prefetch.where(), stage.where());
+            call.memory().countHeap(filterBytes);
             sources.add(run(prefetch.and(stage.where()), false));
+            call.memory().uncountHeap(filterBytes);
+        }
         int limit = bounded(stage.limit());
         // Fusing or ranking the results of the prefetches builds a table of all their ids.
         long tableBytes = Hit.HEAP_BYTES * sources.stream().mapToLong(List::size).sum();

@@ -120,6 +120,7 @@ final class Dispatcher {
                         BodyFilter.memory(in),
                         CallOptions.reading(request),
                         CallOptions.deadline(request, limit));
+        RequestLabels.observe(call, in);
         Message response;
         try {
             response = run(operation, request, call);

@@ -2,6 +2,7 @@ package io.lynse.qdrant.server;
 
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.grpc.GrpcResponses;
+import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.service.RequestStatistics.Series;
 
 import jakarta.servlet.ServletRequest;
@@ -9,6 +10,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The labels under which the statistics count a request. A request without a route has none.
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RequestLabels(@Nullable String method, String endpoint, @Nullable String collection) {
     private static final String ATTRIBUTE = RequestLabels.class.getName();
+    private static final String FOUND_ATTRIBUTE = ATTRIBUTE + ".found";
     private static final int NAME_CHARS_MAX = 512;
 
     static @Nullable RequestLabels of(ServletRequest request) {
@@ -28,15 +32,25 @@ record RequestLabels(@Nullable String method, String endpoint, @Nullable String 
         request.setAttribute(ATTRIBUTE, this);
     }
 
-    /** A name that is missing, too long or outside the key's scope gets no series of its own. */
+    /** Lets {@link #series} see whether the request's call has found its collection. */
+    static void observe(Call call, ServletRequest request) {
+        request.setAttribute(FOUND_ATTRIBUTE, call.foundCollection());
+    }
+
+    /**
+     * A name gets no series of its own if it is too long or outside the key's scope, or if the
+     * request failed before it found the collection.
+     */
     Series series(HttpServletRequest request, HttpServletResponse response) {
         int httpStatus = HttpErrors.status(request, response);
         int status = method == null ? GrpcResponses.statusCode(response) : httpStatus;
+        boolean found =
+                request.getAttribute(FOUND_ATTRIBUTE) instanceof AtomicBoolean flag && flag.get();
         boolean named =
                 collection != null
                         && collection.length() <= NAME_CHARS_MAX
                         && httpStatus != 403
-                        && httpStatus != 404;
+                        && (found || httpStatus < 400);
         return new Series(method, endpoint, status, named ? collection : null);
     }
 }

@@ -15,7 +15,9 @@ import io.lynse.qdrant.service.RequestStatistics.Series;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +33,9 @@ import java.util.UUID;
 public final class ServiceEndpoints implements RestEndpoint.Source {
     /** A scrape must not wait for a failover. */
     private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The heap of one series while a response is written. */
+    private static final long SERIES_BYTES = 1024;
 
     private static final int LEVEL_WITH_NAMES = 1;
     private static final int LEVEL_WITH_SHARDS = 3;
@@ -94,22 +99,34 @@ public final class ServiceEndpoints implements RestEndpoint.Source {
     private void metrics(RestExchange exchange) throws IOException {
         QueryParameters parameters = exchange.parameters();
         refuseAnonymizing(parameters);
+        List<CollectionSize> sizes = sizes(exchange.call());
+        Map<Series, Durations> responses =
+                responses(parameters.flag("per_collection", false), exchange.call());
+        exchange.response().setContentType(MetricsText.CONTENT_TYPE);
+        var out =
+                new BufferedWriter(
+                        new OutputStreamWriter(
+                                exchange.response().getOutputStream(), StandardCharsets.UTF_8));
         var text =
-                new MetricsText()
+                new MetricsText(out)
                         .application(apiVersion)
-                        .collections(sizes(exchange.call()))
-                        .responses(statistics.read(parameters.flag("per_collection", false)));
+                        .collections(sizes)
+                        .responses(responses);
         copy(text, "lynsedb.process.resident.memory", "memory_resident_bytes", "resident set size");
         copy(text, "process.files.open", "process_open_fds", "open file descriptors");
         copy(text, "process.files.max", "process_max_fds", "limit of open file descriptors");
-        exchange.response().setContentType(MetricsText.CONTENT_TYPE);
-        exchange.response()
-                .getOutputStream()
-                .write(text.toString().getBytes(StandardCharsets.UTF_8));
+        out.flush();
+    }
+
+    /** Reads the statistics, and charges the copy to the request. */
+    private Map<Series, Durations> responses(boolean perCollection, Call call) {
+        Map<Series, Durations> responses = statistics.read(perCollection);
+        if (perCollection) call.memory().countHeap(SERIES_BYTES * responses.size());
+        return responses;
     }
 
     /** Adds a gauge of the HTTP port under Qdrant's name, if this system reports it. */
-    private void copy(MetricsText text, String meter, String name, String help) {
+    private void copy(MetricsText text, String meter, String name, String help) throws IOException {
         Gauge gauge = registry.find(meter).gauge();
         double value = gauge == null ? Double.NaN : gauge.value();
         if (!Double.isNaN(value)) text.gauge(name, help, (long) value);
@@ -121,7 +138,9 @@ public final class ServiceEndpoints implements RestEndpoint.Source {
         int level = parameters.nonNegativeInt("details_level", 0);
         Map<Series, Durations> totals = statistics.read(false);
         Map<Series, Durations> perCollection =
-                parameters.flag("per_collection", false) ? statistics.read(true) : Map.of();
+                parameters.flag("per_collection", false)
+                        ? responses(true, exchange.call())
+                        : Map.of();
         var json = new LinkedHashMap<String, Object>();
         json.put("id", processId.toString());
         json.put("app", Telemetry.application(apiVersion, startup));

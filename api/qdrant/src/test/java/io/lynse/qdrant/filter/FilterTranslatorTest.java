@@ -8,6 +8,8 @@ import com.google.protobuf.TextFormat;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
+import io.lynse.model.RowId;
+import io.lynse.model.filter.Operand;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorSpace;
 import io.qdrant.client.grpc.Collections.PayloadIndexParams;
@@ -15,6 +17,7 @@ import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
 import io.qdrant.client.grpc.Collections.TextIndexParams;
 import io.qdrant.client.grpc.Collections.TokenizerType;
+import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Common.Filter;
 
 import org.junit.jupiter.api.Test;
@@ -22,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The filters are in protobuf's text format. */
 class FilterTranslatorTest {
@@ -92,6 +98,49 @@ class FilterTranslatorTest {
             })
     void rejectsInvalidAndUnsupportedFilters(String filter) {
         assertThatThrownBy(() -> translate(filter)).isInstanceOf(HttpRejection.class);
+    }
+
+    @Test
+    void theLimitOfValuesCoversAllListsAndLeavesRoomForTheAdapter() {
+        var half = Common.Condition.newBuilder();
+        half.getFieldBuilder()
+                .setKey("a")
+                .getMatchBuilder()
+                .getIntegersBuilder()
+                .addAllIntegers(Collections.nCopies(FilterTranslator.VALUES_MAX / 2, 1L));
+        var filter = Filter.newBuilder().addMust(half).addMust(half);
+
+        Condition full = Objects.requireNonNull(FilterTranslator.translate(filter.build(), SCHEMA));
+        Condition examples =
+                FilterTranslator.lacksId(
+                        List.of(RowId.of(1), RowId.of(2), RowId.of(3), RowId.of(4)));
+        assertThat(FilterTranslator.and(full, examples).text()).endsWith("has_id(1,2,3,4))");
+
+        filter.addMustBuilder()
+                .getFilterBuilder()
+                .addMustBuilder()
+                .getHasIdBuilder()
+                .addHasIdBuilder()
+                .setNum(1);
+        assertThatThrownBy(() -> FilterTranslator.translate(filter.build(), SCHEMA))
+                .isInstanceOf(HttpRejection.class)
+                .hasMessageContaining("200000 ids");
+    }
+
+    @Test
+    void textMatchesStopCopyingStopWordsAtTheLimitOfTheFilter() {
+        var index = TextIndexParams.newBuilder();
+        for (int i = 0; i < 5_000; i++) index.getStopwordsBuilder().addCustom("word" + i);
+        TextIndexes.validate(index.build());
+        var match = new TextMatch(Operand.of("a"), index.build(), false, new FilterSize());
+
+        assertThat(match.anyWord("x").toCondition().isLong()).isFalse();
+        assertThat(match.phrase("x")).isNotNull();
+        assertThatThrownBy(() -> match.allWords("x")).isInstanceOf(HttpRejection.class);
+
+        index.getStopwordsBuilder().addCustom("more");
+        assertThatThrownBy(() -> TextIndexes.validate(index.build()))
+                .hasMessageContaining("stopwords.custom");
     }
 
     @Test

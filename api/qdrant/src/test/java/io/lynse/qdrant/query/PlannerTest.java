@@ -33,6 +33,13 @@ class PlannerTest {
 
     /** Every collection has point 1 with the vector (3, 4), and point 2 without a vector. */
     private static final class FakeLookup implements Planner.Lookup {
+        long chargedBytes;
+
+        @Override
+        public void countCopy(long bytes) {
+            chargedBytes += bytes;
+        }
+
         @Override
         public Schema collection(String name) {
             return new Schema(
@@ -55,6 +62,22 @@ class PlannerTest {
                             RowId.of(1), Fields.EMPTY, new float[] {3, 4}, EncodedAttachments.NONE),
                     new WholeRow(RowId.of(2), Fields.EMPTY, null, EncodedAttachments.NONE));
         }
+    }
+
+    @Test
+    void theFilterOfEveryStageIsCharged() {
+        String filter =
+                "filter { must { field { key: 'a' match { keyword: '%s' } } } }"
+                        .formatted("x".repeat(1_000));
+        QueryPoints request =
+                parse("prefetch { " + filter + " }" + FUSION + filter, QueryPoints.class);
+        var lookup = new FakeLookup();
+
+        Stage root = Planner.plan(request, lookup.collection("points"), lookup);
+
+        assertThat(lookup.chargedBytes)
+                .isGreaterThan(4_000)
+                .isEqualTo(Conditions.andBytes(root.where(), root.prefetches().getFirst().where()));
     }
 
     @Test

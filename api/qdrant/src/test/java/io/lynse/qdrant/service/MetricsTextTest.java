@@ -7,6 +7,8 @@ import io.lynse.qdrant.service.RequestStatistics.Series;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.io.StringWriter;
 import java.time.Instant;
 import java.util.List;
 
@@ -14,23 +16,25 @@ class MetricsTextTest {
     private final RequestStatistics statistics = new RequestStatistics();
 
     @Test
-    void aCollectionWithASilentGroupHasNoPointCount() {
+    void aCollectionWithASilentGroupHasNoPointCount() throws IOException {
         var complete = new CollectionSize("a", List.of(new Shard("g0", 2L), new Shard("g1", 3L)));
         var partial = new CollectionSize("b", List.of(new Shard("g0", 2L), new Shard("g1", null)));
 
-        String text = new MetricsText().collections(List.of(complete, partial)).toString();
+        var out = new StringWriter();
+        new MetricsText(out).collections(List.of(complete, partial));
+        String text = out.toString();
 
         assertThat(text.lines()).contains("collections_total 2", "collection_points{id=\"a\"} 5");
         assertThat(text).doesNotContain("id=\"b\"");
     }
 
     @Test
-    void totalsCoverAllCollections() {
+    void totalsCoverAllCollections() throws IOException {
         statistics.record(new Series("PUT", "/p", 200, "a"), 2_000_000, Instant.EPOCH);
         statistics.record(new Series("PUT", "/p", 200, "b\"\n"), 2_000_000_000, Instant.EPOCH);
 
         String labels = "{method=\"PUT\",endpoint=\"/p\",status=\"200\"";
-        assertThat(new MetricsText().responses(statistics.read(false)).toString().lines())
+        assertThat(responses(false).lines())
                 .contains(
                         "rest_responses_total" + labels + "} 2",
                         "rest_responses_avg_duration_seconds" + labels + "} 1.001",
@@ -40,7 +44,7 @@ class MetricsTextTest {
                         "rest_responses_duration_seconds_bucket" + labels + ",le=\"1\"} 1",
                         "rest_responses_duration_seconds_bucket" + labels + ",le=\"5\"} 2",
                         "rest_responses_duration_seconds_sum" + labels + "} 2.002");
-        assertThat(new MetricsText().responses(statistics.read(true)).toString().lines())
+        assertThat(responses(true).lines())
                 .contains("rest_responses_total" + labels + ",collection=\"b\\\"\\n\"} 1");
     }
 
@@ -58,5 +62,11 @@ class MetricsTextTest {
         assertThat(kept.get(busy))
                 .extracting(RequestStatistics.Durations::count)
                 .isEqualTo(RequestStatistics.COLLECTION_SERIES_MAX + 1L);
+    }
+
+    private String responses(boolean perCollection) throws IOException {
+        var out = new StringWriter();
+        new MetricsText(out).responses(statistics.read(perCollection));
+        return out.toString();
     }
 }

@@ -85,6 +85,32 @@ class ServiceRoutesIT {
     }
 
     @Test
+    void aFailedRequestHasASeriesOnlyIfItFoundItsCollection() throws IOException {
+        send(admin, "PUT", "/collections/found", DEFINITION).orFail("create");
+        assertThat(send(admin, "POST", "/collections/invented/points/count", "{").status())
+                .isEqualTo(400);
+        assertThat(
+                        send(
+                                        admin,
+                                        "POST",
+                                        "/collections/found/points/query",
+                                        "{'query': [1], 'using': 'x'}")
+                                .status())
+                .isEqualTo(400);
+
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            assertThat(admin.get("/metrics").text())
+                                    .contains("/points/count\",status=\"400\"");
+                            assertThat(admin.get("/metrics?per_collection=true").text())
+                                    .contains("status=\"400\",collection=\"found\"")
+                                    .doesNotContain("invented");
+                        });
+        assertThat(admin.get("/telemetry?per_collection=true").text()).doesNotContain("invented");
+    }
+
+    @Test
     void theHeartbeatAcceptsEveryKey() throws IOException {
         assertThat(anonymous.get("/cluster").status()).isEqualTo(401);
         for (String key : List.of(READ, WRITE, LIMITED)) {
@@ -126,13 +152,22 @@ class ServiceRoutesIT {
         upsert(rest, path, 100, "{}");
         send(rest, "POST", path + "/points/delete", "{'points': [1, 2, 3]}").orFail("delete");
 
-        JsonNode info = result(rest, path + "/cluster");
-
-        assertThat(info.at("/shard_count").asInt()).isEqualTo(EqualNode.GROUPS);
-        assertThat(info.findValuesAsString("state")).containsExactly("Active", "Active");
-        assertThat(info.findValues("points_count").stream().mapToInt(JsonNode::asInt).sum())
-                .isEqualTo(97);
-        assertThat(rest.metric("collection_points{id=\"service_shards\"}")).isEqualTo(97);
+        // These routes omit the count of a group that responds slowly.
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            JsonNode info = result(rest, path + "/cluster");
+                            assertThat(info.at("/shard_count").asInt()).isEqualTo(EqualNode.GROUPS);
+                            assertThat(info.findValuesAsString("state"))
+                                    .containsExactly("Active", "Active");
+                            assertThat(
+                                            info.findValues("points_count").stream()
+                                                    .mapToInt(count -> count.asInt(0))
+                                                    .sum())
+                                    .isEqualTo(97);
+                            assertThat(rest.get("/metrics").text().lines())
+                                    .contains("collection_points{id=\"service_shards\"} 97");
+                        });
         assertThat(rest.get("/collections/service_none/cluster").status()).isEqualTo(404);
     }
 
@@ -169,10 +204,24 @@ class ServiceRoutesIT {
                 .contains("collection=\"counted\"")
                 .doesNotContain("collection=\"none\"");
         assertThat(admin.get("/telemetry").text()).doesNotContain("counted");
-        assertThat(result(admin, "/telemetry?details_level=3").at("/collections/collections"))
-                .filteredOn(collection -> collection.at("/id").asString().equals("counted"))
-                .extracting(collection -> collection.at("/shards/0/local/num_points").asInt())
-                .containsExactly(7);
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                result(admin, "/telemetry?details_level=3")
+                                                        .at("/collections/collections"))
+                                        .filteredOn(
+                                                collection ->
+                                                        collection
+                                                                .at("/id")
+                                                                .asString()
+                                                                .equals("counted"))
+                                        .extracting(
+                                                collection ->
+                                                        collection
+                                                                .at("/shards/0/local/num_points")
+                                                                .asInt(-1))
+                                        .containsExactly(7));
     }
 
     @Test
