@@ -204,7 +204,7 @@ final class CollectionScopeChecks {
                         "POST /collections/$/snapshots/upload",
                         "PUT /collections/$/snapshots/recover {'location': 'file:///FILE'}",
                         "PUT /collections/items/snapshots/recover {'location':"
-                            + " 'file:///$/FILE'}")) {
+                                + " 'file:///$/FILE'}")) {
             ScopeRequest request = ScopeRequest.parse(line.replace("FILE", file));
             expectSameRefusal(keyed, request.fill(HIDDEN, "", ""), request.fill(ABSENT, "", ""));
         }

@@ -218,7 +218,7 @@ class FormulaIT {
                         api,
                         "/add",
                         "'ids': [1, 2, 3], 'vectors': [[1], [1], [1]], 'fields': [{'n': 5}, {'n':"
-                            + " 7}, {}]")
+                                + " 7}, {}]")
                 .orFail("add");
         String boosted =
                 """

@@ -114,7 +114,7 @@ class StrictModeIT {
                         "PUT",
                         "strict-multi",
                         "{'vectors': {'size': 2, 'distance': 'Dot', 'multivector_config':"
-                            + " {'comparator': 'max_sim'}}}")
+                                + " {'comparator': 'max_sim'}}}")
                 .orFail("create");
         change("strict-multi", "'enabled': true, 'max_collection_vector_size_bytes': 1000");
         String points = "{'points': [{'id': 1, 'vector': [" + "[1, 2], ".repeat(200) + "[3, 4]]}]}";
