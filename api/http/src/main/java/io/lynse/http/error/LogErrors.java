@@ -38,14 +38,15 @@ public final class LogErrors {
      * The HTTP representation of a failure.
      *
      * @param suggestion what the user can change, or null
-     * @param retryAfter the value of {@code Retry-After}, which is sent with 429 and 503
+     * @param retryAfter the value of {@code Retry-After}, which is sent with 429 and 503, or null
+     *     if no retry can succeed
      */
     public record LogError(
             int status,
             String code,
             String message,
             @Nullable String suggestion,
-            Duration retryAfter) {
+            @Nullable Duration retryAfter) {
 
         public LogError(int status, String code, String message) {
             this(status, code, message, null, Duration.ofSeconds(1));
@@ -218,9 +219,9 @@ public final class LogErrors {
     /** Sets {@code Retry-After} and {@code WWW-Authenticate}, if the status calls for them. */
     public static void setHeaders(HttpServletResponse response, LogError error) {
         if (error.status() == 401) response.setHeader("WWW-Authenticate", "Bearer realm=\"Lynse\"");
-        if (error.status() == 429 || error.status() == 503) {
-            response.setHeader(
-                    "Retry-After", Long.toString(Math.max(1, error.retryAfter().toSeconds())));
+        Duration retryAfter = error.retryAfter();
+        if (retryAfter != null && (error.status() == 429 || error.status() == 503)) {
+            response.setHeader("Retry-After", Long.toString(Math.max(1, retryAfter.toSeconds())));
         }
     }
 
