@@ -538,7 +538,7 @@ class ChangeWorkload:
 
 
 class MultivectorWorkload:
-    """Writes the log entries of format level 7 with multivectors, before and after the last checkpoint."""
+    """Writes the log entries of format level 7, before and after the last checkpoint."""
 
     def __init__(self, port: int) -> None:
         self.port = port
@@ -546,6 +546,7 @@ class MultivectorWorkload:
         self.template = Collection(port, "multivector-template")
         self.defined = Collection(port, "multivector-defined")
         self.generated = Collection(port, "generated")
+        self.unicode = [Collection(port, f"Größe 八 {part}") for part in ("flushed", "unflushed")]
         self.named: dict[RowId, Json] = {}
 
     def matrix(self) -> list[list[float]]:
@@ -561,9 +562,11 @@ class MultivectorWorkload:
         self.generated.create("float32")
         self.generated.add_with_generated_ids(5)
         self.write_part("float32", 0)
+        self.write_unicode_collection(self.unicode[0])
 
     def write_unflushed_part(self) -> None:
         self.write_part("float16", 20)
+        self.write_unicode_collection(self.unicode[1])
         self.collection.call("/update", ids=[0], attachments=[{"named": {"float32": None}}])
         del self.named[0]["float32"]
         # The restore of an empty collection with properties creates it with one entry.
@@ -578,6 +581,20 @@ class MultivectorWorkload:
                              attachments=[{"named": self.named[i]} for i in ids])
         self.named[0][dtype] = self.matrix()
         self.collection.call("/update", ids=[0], attachments=[{"named": {dtype: self.named[0][dtype]}}])
+
+    def write_unicode_collection(self, collection: Collection) -> None:
+        """Writes the entries for Unicode names, for ordered steps by id, and for a delete by analyzed text."""
+        collection.create("float32")
+        action = {"action": "create", "alias_name": f"別名 {collection.name}", "collection_name": collection.name}
+        call(self.port, "/change_aliases", {"database_name": DATABASE, "actions": [action]})
+        ids = mixed_ids(0, 12)
+        collection.write("/add", ids)
+        titles = {row_id: ("walks", "Running totals", "runs")[number % 3] for number, row_id in enumerate(ids)}
+        collection.call("/update", ids=ids, changes=[{"set": {"title": titles[row_id]}} for row_id in ids])
+        for row_id in ids:
+            collection.rows[row_id][1]["title"] = titles[row_id]
+        collection.call("/delete", where="text_match('title', 'all', 'run', 'stemmer=english') AND in_slice(0, 1)")
+        collection.deleted |= {row_id for row_id in ids if titles[row_id] != "walks"}
 
     def record_rows(self) -> list[Json]:
         reads = [exchange(self.port, path, self.collection.request(**more)) for path, more in (
@@ -594,7 +611,9 @@ class MultivectorWorkload:
 
     def record(self) -> list[Json]:
         return [exchange(self.port, "/show_collections", {"database_name": DATABASE}),
-                exchange(self.port, "/list_vector_fields", self.defined.request()), *self.record_rows()]
+                exchange(self.port, "/list_vector_fields", self.defined.request()), *self.record_rows(),
+                exchange(self.port, "/list_aliases", {"database_name": DATABASE}),
+                *(read for collection in self.unicode for read in collection.record())]
 
 
 AnyWorkload = Workload | AttachmentWorkload | ChangeWorkload | MultivectorWorkload

@@ -73,6 +73,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have collection options, Qdrant's settings and alert rules. */
     static final List<String> OPTION_VERSIONS = List.of("v10");
 
+    /** The format versions that have a node and a cluster with multivectors. */
+    static final List<String> MULTIVECTOR_VERSIONS = List.of("v11");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;

@@ -68,6 +68,12 @@ class ReleasedClusterIT {
         open(Fixture.unpack(version, "changes-cluster.zip", tempDir));
     }
 
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#MULTIVECTOR_VERSIONS")
+    void aClusterWithMultivectorsOpensFromItsDirectories(String version) throws IOException {
+        open(Fixture.unpack(version, "multivectors-cluster.zip", tempDir));
+    }
+
     private void open(Fixture fixture) throws IOException {
         String host = fixture.expected().required("host").asString();
         try (ServerSocket _ = fixture.lock(LOCK_PORT)) {

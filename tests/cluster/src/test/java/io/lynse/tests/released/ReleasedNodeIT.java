@@ -114,6 +114,31 @@ class ReleasedNodeIT {
     }
 
     @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#MULTIVECTOR_VERSIONS")
+    void multivectorsOpenAndTheirSnapshotRestores(String version) throws IOException {
+        Fixture fixture = Fixture.unpack(version, "multivectors-node.zip", tempDir);
+        Path directory = tempDir.resolve("node");
+        Files.delete(directory.resolve("node.place"));
+        try (Server node = Server.node(directory)) {
+            Api api = node.api();
+            fixture.assertRecovered("node", node);
+            fixture.assertSameResponses(api, _ -> true);
+            api.call(
+                    "/restore_collection",
+                    Map.of(
+                            "database_name",
+                            "released",
+                            "collection_name",
+                            "multivectors",
+                            "snapshot_path",
+                            "multivectors",
+                            "overwrite",
+                            true));
+            fixture.at("snapshot").assertSameResponses(api, _ -> true);
+        }
+    }
+
+    @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
     void aBackupOpensFromItsPinnedCheckpoint(String version) throws IOException {
         Fixture fixture = Fixture.unpack(version, "node.zip", tempDir);
