@@ -49,9 +49,16 @@ final class MultivalueCommandModels {
         query.update(
                 "nomv " + target,
                 row -> {
-                    if (!parts.apply(row).isEmpty())
-                        row.put(target, String.join("\n", parts.apply(row)));
+                    List<String> values = parts.apply(row);
+                    skipJsonArray(values);
+                    if (!values.isEmpty()) row.put(target, String.join("\n", values));
                 });
+    }
+
+    /** A single part can be a JSON array, whose elements the commands read. See RowCommandsTest. */
+    private static void skipJsonArray(List<String> parts) {
+        if (parts.size() == 1 && parts.getFirst().startsWith("["))
+            throw new NaiveValues.UnspecifiedResult();
     }
 
     private static void expand(RandomQuery query, String command) {
@@ -67,9 +74,7 @@ final class MultivalueCommandModels {
                     var rows = new ArrayList<Ranked>();
                     for (Ranked row : OrderModels.inOrder(table)) {
                         List<String> values = parts.apply(row.fields());
-                        // Such a value can be a JSON array, which has example tests.
-                        if (values.size() == 1 && values.getFirst().startsWith("["))
-                            throw new NaiveValues.UnspecifiedResult();
+                        skipJsonArray(values);
                         if (values.isEmpty()) rows.add(new Ranked(rows.size(), row.fields()));
                         for (String value : values.stream().limit(limit).toList()) {
                             rows.add(new Ranked(rows.size(), new HashMap<>(row.fields())));

@@ -99,6 +99,7 @@ class RowCommandsTest {
                                 + " v | eval j=v",
                         "{j=a+b, m=[a, b]}"),
                 new Example("a b", "makemv v | nomv v | eval j=v", "{j=a\nb}"),
+                new Example("[1,2]", "makemv v | nomv v | eval j=v", "{j=1\n2}"),
                 new Example(
                         "a1 b2 c3",
                         "rex field=v max_match=2 \"(?<k>\\w)(?<n>\\d)\"",
