@@ -111,7 +111,7 @@
 
     <lynse.java>${java.home}/bin/java</lynse.java> <!-- The java on the PATH can be older. -->
     <lynse.format.mode>--dry-run --set-exit-if-changed</lynse.format.mode>
-    <lynse.format.skip>false</lynse.format.skip>
+    <lynse.format.skip>true</lynse.format.skip> <!-- See the profiles "format" and "check-format". -->
 
     <!-- These defaults select the first test tier. The profiles below select the others: see CONTRIBUTING.md. -->
     <lynse.test.excluded>long</lynse.test.excluded> <!-- Tags to skip, or "none". -->
@@ -417,7 +417,15 @@
     <profile>
       <id>format</id>
       <properties>
+        <lynse.format.skip>false</lynse.format.skip>
         <lynse.format.mode>--replace</lynse.format.mode>
+      </properties>
+    </profile>
+    <!-- "mvn -N -Pcheck-format verify" lists the sources that are not formatted. .ci/run calls it with the other linters. -->
+    <profile>
+      <id>check-format</id>
+      <properties>
+        <lynse.format.skip>false</lynse.format.skip>
       </properties>
     </profile>
     <!-- Also reports Error Prone's warnings. .ci/full builds with it. -->
@@ -500,7 +508,6 @@
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
       <properties>
-        <lynse.format.skip>true</lynse.format.skip>
         <it.test>none</it.test>
         <lynse.test.excluded>none</lynse.test.excluded>
         <lynse.it.tags>any() | none()</lynse.it.tags>
@@ -513,7 +520,6 @@
       <id>named-it</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
-        <lynse.format.skip>true</lynse.format.skip>
         <test>none</test>
         <lynse.test.excluded>none</lynse.test.excluded>
         <lynse.it.tags>any() | none()</lynse.it.tags>
@@ -525,7 +531,6 @@
     <profile>
       <id>prebuilt</id>
       <properties>
-        <lynse.format.skip>true</lynse.format.skip>
         <protobuf.skip>true</protobuf.skip>
         <maven.main.skip>true</maven.main.skip>
         <spring-boot.repackage.skip>true</spring-boot.repackage.skip>

@@ -55,6 +55,14 @@
   </build>
 
   <profiles>
+    <!-- This module is built last and alone, so a second test JVM uses an idle core. -->
+    <profile>
+      <id>two-test-jvms</id>
+      <activation><jdk>25</jdk></activation>
+      <properties>
+        <lynse.test.forks>2</lynse.test.forks>
+      </properties>
+    </profile>
     <!-- With -DskipITs, this profile runs the integration tests of this module alone, beside those of the others. -->
     <profile>
       <id>integration</id>
