@@ -38,7 +38,7 @@ sealed interface ShardRequest {
      * partial state changes. A request has the oldest version that gives its text the same meaning,
      * so that older shards answer the queries that they understand, and refuse the others.
      */
-    int PROTOCOL_VERSION = 3;
+    int PROTOCOL_VERSION = 4;
 
     /**
      * One pipeline of a query, over the events between two times, both inclusive.
@@ -197,9 +197,11 @@ sealed interface ShardRequest {
 
     private static int version(Scope scope) {
         QueryEnvironment environment = scope.environment;
-        return environment.results().isEmpty()
-                ? QueryParser.parse(scope.text, environment).version()
-                : PROTOCOL_VERSION;
+        if (environment.results().isEmpty())
+            return QueryParser.parse(scope.text, environment).version();
+        // The rows of subqueries are sent from version 3, and add no newer syntax.
+        var withoutResults = new QueryEnvironment(environment.zone(), environment.now());
+        return Math.max(3, QueryParser.parse(scope.text, withoutResults).version());
     }
 
     private int version() {

@@ -93,7 +93,12 @@ public final class QueryNotes {
 
     /** Records syntax that nodes before format version 9 reject or read differently. */
     public void requireThirdVersion() {
-        shared.version = 3;
+        shared.version = Math.max(shared.version, 3);
+    }
+
+    /** Records syntax that release 0.3.0 rejects or reads differently. */
+    public void requireFourthVersion() {
+        shared.version = 4;
     }
 
     /**
