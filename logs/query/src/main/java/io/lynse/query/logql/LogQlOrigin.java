@@ -8,6 +8,7 @@ import io.lynse.query.logql.metric.Steps;
 import io.lynse.query.logql.pipeline.EntryOutput;
 import io.lynse.query.logql.pipeline.FieldOutput;
 import io.lynse.query.logql.pipeline.LogSelection;
+import io.lynse.query.logql.syntax.LogQlContext;
 import io.lynse.query.logql.syntax.LogQlParser;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.syntax.Arguments;
@@ -61,7 +62,8 @@ public record LogQlOrigin(
     private static LogQlOrigin events(Arguments text) {
         boolean givesEntries = text.keyword("entries");
         if (!givesEntries) text.expectKeyword("fields");
-        LogSelection selection = LogQlParser.parseLogQuery(text.string().text());
+        LogSelection selection =
+                LogQlParser.parseLogQuery(text.string().text(), LogQlContext.of(text.notes()));
         var labels = new ArrayList<String>();
         while (!givesEntries && !text.atEnd()) labels.add(text.string().field());
         return new LogQlOrigin(
@@ -72,7 +74,8 @@ public record LogQlOrigin(
     }
 
     private static LogQlOrigin metric(Arguments text, Function<LogQlOrigin, Subquery> subqueries) {
-        MetricExpr expression = LogQlParser.parseMetricQuery(text.string().text());
+        MetricExpr expression =
+                LogQlParser.parseMetricQuery(text.string().text(), LogQlContext.of(text.notes()));
         var steps = new Steps(nanos(text), nanos(text), nanos(text));
         return new LogQlOrigin(
                 List.of(),
