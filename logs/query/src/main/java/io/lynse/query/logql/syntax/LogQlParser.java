@@ -30,7 +30,7 @@ public final class LogQlParser {
     private int operands;
     private int ranges;
 
-    private LogQlParser(String text) {
+    private LogQlParser(String text, LogQlContext context) {
         if (text.length() > CHARS_MAX) {
             throw new QueryException(
                     QueryException.Code.QUERY_TOO_LARGE,
@@ -41,20 +41,24 @@ public final class LogQlParser {
                             + ".",
                     "Split it into several queries.");
         }
-        in = new LogQlScanner(text);
+        in = new LogQlScanner(text, context);
     }
 
     /** Returns whether the text starts like a query for log lines. */
     public static boolean isLogQuery(String text) {
-        return new LogQlParser(text).in.atSelector();
+        return new LogQlParser(text, LogQlContext.DETACHED).in.atSelector();
     }
 
     public static LogSelection parseLogQuery(String text) {
-        return QueryThreads.parse(() -> readLogQuery(text));
+        return parseLogQuery(text, LogQlContext.DETACHED);
     }
 
-    private static LogSelection readLogQuery(String text) {
-        LogQlScanner in = new LogQlParser(text).in;
+    public static LogSelection parseLogQuery(String text, LogQlContext context) {
+        return QueryThreads.parse(() -> readLogQuery(text, context));
+    }
+
+    private static LogSelection readLogQuery(String text, LogQlContext context) {
+        LogQlScanner in = new LogQlParser(text, context).in;
         if (!in.atSelector()) throw in.unexpected("a stream selector such as {index=\"main\"}");
         LogSelection selection = new SelectionParser(in, false).read().selection();
         in.expectEnd();
@@ -62,11 +66,15 @@ public final class LogQlParser {
     }
 
     public static MetricExpr parseMetricQuery(String text) {
-        return QueryThreads.parse(() -> readMetricQuery(text));
+        return parseMetricQuery(text, LogQlContext.DETACHED);
     }
 
-    private static MetricExpr readMetricQuery(String text) {
-        var parser = new LogQlParser(text);
+    public static MetricExpr parseMetricQuery(String text, LogQlContext context) {
+        return QueryThreads.parse(() -> readMetricQuery(text, context));
+    }
+
+    private static MetricExpr readMetricQuery(String text, LogQlContext context) {
+        var parser = new LogQlParser(text, context);
         MetricExpr expression = parser.expression(0);
         parser.in.expectEnd();
         return expression;

@@ -36,12 +36,18 @@ final class LogQlScanner {
     private static final Pattern TOKEN = Pattern.compile("\\$?\\w++|(?s:.)");
 
     private final String text;
+    private final LogQlContext context;
     private int at;
     private int depth;
 
-    LogQlScanner(String text) {
+    LogQlScanner(String text, LogQlContext context) {
         this.text = text;
+        this.context = context;
         advance(0);
+    }
+
+    LogQlContext context() {
+        return context;
     }
 
     /** Returns the index of the next token. */
