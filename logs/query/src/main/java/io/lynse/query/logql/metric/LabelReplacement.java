@@ -3,19 +3,20 @@ package io.lynse.query.logql.metric;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 
-import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.Regexes;
 import io.lynse.query.logql.label.Labels;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Evaluates {@code label_replace}. Not thread-safe. */
+/**
+ * Evaluates {@code label_replace}. Several samples can get the same labels, and an enclosing
+ * aggregation then merges them. Not thread-safe.
+ */
 final class LabelReplacement implements StepSource {
     private static final int ENTRY_BYTES = 128;
     private static final Pattern REFERENCE = Pattern.compile("\\$(?:(\\$|\\w+)|\\{(\\w+)\\})");
@@ -39,16 +40,10 @@ final class LabelReplacement implements StepSource {
     @Override
     public List<Sample> at(int step) {
         var samples = new ArrayList<Sample>();
-        var series = new HashSet<Labels>();
-        for (Sample sample : operand.at(step)) {
-            Labels labels = cache.computeIfAbsent(sample.labels(), this::replace);
-            if (!series.add(labels))
-                throw new QueryException(
-                        QueryException.Code.INVALID_QUERY,
-                        "label_replace gives several series the same labels.",
-                        "Write the result to a new label, and aggregate by that label.");
-            samples.add(new Sample(labels, sample.value()));
-        }
+        for (Sample sample : operand.at(step))
+            samples.add(
+                    new Sample(
+                            cache.computeIfAbsent(sample.labels(), this::replace), sample.value()));
         return samples;
     }
 

@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import io.lynse.query.logql.pipeline.Conversion;
 import io.lynse.query.logql.pipeline.LabelFilter;
 import io.lynse.query.logql.pipeline.LogSelection;
+import io.lynse.query.logql.pipeline.PipelineStep;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,19 +22,25 @@ public sealed interface MetricExpr {
      * A function over a window of log lines.
      *
      * @param parameter the quantile, or 0
+     * @param steps the pipeline as it is written
      */
     record Range(
             RangeFunction function,
             double parameter,
-            LogSelection selection,
+            List<LabelFilter.Text> selector,
+            List<PipelineStep> steps,
             @Nullable Unwrap unwrap,
             long rangeNanos,
             long offsetNanos,
             Grouping grouping)
             implements MetricExpr {
+        public LogSelection selection() {
+            return new LogSelection(selector, steps);
+        }
+
         public Range groupedBy(Grouping other) {
             return new Range(
-                    function, parameter, selection, unwrap, rangeNanos, offsetNanos, other);
+                    function, parameter, selector, steps, unwrap, rangeNanos, offsetNanos, other);
         }
     }
 

@@ -125,7 +125,7 @@ public final class MetricStage implements SourceStage {
                 grouping.keepsNames() && !function.takesCount() && !function.onlySorts();
         Plan operand =
                 plan(
-                        aggregate.operand(),
+                        groupedEarly(aggregate),
                         grouping.wantedNames(dropsOtherLabels ? Set.of() : wanted));
         return context -> {
             StepSource source = operand.open(context);
@@ -142,18 +142,42 @@ public final class MetricStage implements SourceStage {
         };
     }
 
+    /**
+     * Returns the operand. The maximum of maxima needs only the labels of its groups, and so does
+     * the minimum of minima. The aggregation still runs, because an older shard returns all labels.
+     */
+    private static MetricExpr groupedEarly(MetricExpr.Aggregate aggregate) {
+        if (!(aggregate.operand() instanceof MetricExpr.Range range)) return aggregate.operand();
+        MetricExpr.Unwrap unwrap = range.unwrap();
+        boolean isSameExtreme =
+                switch (aggregate.function()) {
+                    case MAX -> range.function() == RangeFunction.MAX_OVER_TIME;
+                    case MIN -> range.function() == RangeFunction.MIN_OVER_TIME;
+                    default -> false;
+                };
+        return isSameExtreme
+                        && aggregate.grouping().keepsNames()
+                        && range.grouping().equals(Grouping.ALL_LABELS)
+                        && unwrap != null
+                        && !aggregate.grouping().names().contains(unwrap.label())
+                ? range.groupedBy(aggregate.grouping())
+                : range;
+    }
+
     @Override
     public void generate(StageContext context, Predicate<Map<String, Object>> consumer) {
         StepSource source = root.open(context);
-        var series = new HashSet<Labels>();
+        var lastSteps = new HashMap<Labels, Integer>();
         long points = 0;
         for (int step = 0; step < steps.count(); step++) {
             List<Sample> samples = source.at(step);
             context.budget().reserve((long) POINT_BYTES * samples.size());
             for (Sample sample : samples) {
                 context.budget().checkDeadline(points);
-                if (series.add(sample.labels())) {
-                    if (series.size() > SERIES_MAX) throw tooLarge(SERIES_MAX + " series");
+                Integer lastStep = lastSteps.put(sample.labels(), step);
+                if (lastStep != null && lastStep == step) throw duplicateSeries();
+                if (lastStep == null) {
+                    if (lastSteps.size() > SERIES_MAX) throw tooLarge(SERIES_MAX + " series");
                     // The caller keeps the labels of each series in a map.
                     context.budget().reserve(QueryBudget.sizeOf(sample.labels().toMap()));
                 }
@@ -165,6 +189,13 @@ public final class MetricStage implements SourceStage {
                 if (!consumer.test(row)) return;
             }
         }
+    }
+
+    private static QueryException duplicateSeries() {
+        return new QueryException(
+                QueryException.Code.INVALID_QUERY,
+                "label_replace gives several series of the result the same labels.",
+                "Enclose it in an aggregation, such as sum by.");
     }
 
     private static QueryException tooLarge(String limit) {

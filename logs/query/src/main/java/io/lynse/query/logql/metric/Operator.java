@@ -50,7 +50,11 @@ public enum Operator {
             case MULTIPLY -> left * right;
             case DIVIDE -> right == 0 ? Double.NaN : left / right;
             case REMAINDER -> left % right;
-            case POWER -> Math.pow(left, right);
+            case POWER ->
+                    // Unlike Java, Go and IEEE 754 define these powers.
+                    left == 1 || (left == -1 && Double.isInfinite(right))
+                            ? 1
+                            : Math.pow(left, right);
             case EQUAL -> left == right ? 1 : 0;
             case NOT_EQUAL -> left != right ? 1 : 0;
             case AT_LEAST -> left >= right ? 1 : 0;

@@ -41,6 +41,11 @@ public enum RangeFunction {
         return this == BYTES_OVER_TIME || this == BYTES_RATE;
     }
 
+    /** Returns whether the result is NaN only if all samples are. */
+    boolean ignoresNaN() {
+        return this == MIN_OVER_TIME || this == MAX_OVER_TIME;
+    }
+
     boolean needsVariance() {
         return this == STDVAR_OVER_TIME || this == STDDEV_OVER_TIME;
     }
@@ -72,8 +77,8 @@ public enum RangeFunction {
                     partials(panes).sum();
             case RATE, BYTES_RATE -> partials(panes).sum() / seconds;
             case AVG_OVER_TIME -> partials(panes).sum() / count(panes);
-            case MIN_OVER_TIME -> partials(panes).min().orElseThrow();
-            case MAX_OVER_TIME -> partials(panes).max().orElseThrow();
+            case MIN_OVER_TIME -> numbers(panes).min().orElse(Double.NaN);
+            case MAX_OVER_TIME -> numbers(panes).max().orElse(Double.NaN);
             case FIRST_OVER_TIME -> panes.getFirst().value();
             case LAST_OVER_TIME -> panes.getLast().value();
             case STDVAR_OVER_TIME -> variance(panes);
@@ -85,6 +90,10 @@ public enum RangeFunction {
 
     private static DoubleStream partials(List<Pane> panes) {
         return panes.stream().mapToDouble(Pane::value);
+    }
+
+    private static DoubleStream numbers(List<Pane> panes) {
+        return partials(panes).filter(value -> !Double.isNaN(value));
     }
 
     private static long count(List<Pane> panes) {
@@ -113,9 +122,15 @@ public enum RangeFunction {
         if (quantile < 0) return Double.NEGATIVE_INFINITY;
         if (quantile > 1) return Double.POSITIVE_INFINITY;
         Arrays.sort(samples);
+        // Java sorts NaN last, and Loki sorts it first.
+        int numbers = samples.length;
+        while (numbers > 0 && Double.isNaN(samples[numbers - 1])) numbers--;
         double rank = quantile * (samples.length - 1);
         double weight = rank - Math.floor(rank);
-        return samples[(int) rank] * (1 - weight) + samples[(int) Math.ceil(rank)] * weight;
+        int below = (int) rank - (samples.length - numbers);
+        if (below < 0) return Double.NaN;
+        if (weight == 0) return samples[below];
+        return samples[below] * (1 - weight) + samples[below + 1] * weight;
     }
 
     /** A counter that decreases has restarted from zero. */

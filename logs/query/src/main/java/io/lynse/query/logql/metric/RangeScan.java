@@ -7,7 +7,11 @@ import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Labels;
+import io.lynse.query.logql.pipeline.LabelFilter;
+import io.lynse.query.logql.pipeline.LineError;
 import io.lynse.query.logql.pipeline.LogSelection;
+import io.lynse.query.logql.pipeline.PipelineOptimizer;
+import io.lynse.query.logql.pipeline.PipelineStep;
 import io.lynse.query.stage.AggregateStage;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.syntax.AggregateCall;
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +49,14 @@ public final class RangeScan {
     private final Windows windows;
     private final boolean onlyCounts;
 
-    /** Not null if the aggregation can count by stored columns, without building rows. */
+    /** As in Loki, a grouped query that reads the error label accepts the errors of parsers. */
+    private final boolean acceptsParserErrors;
+
+    /**
+     * Not null if the aggregation can count by stored columns, without building rows. This decides
+     * the form of a shard's response, so it depends on the pipeline as it is written, in every
+     * release.
+     */
     private final @Nullable Span buckets;
 
     /**
@@ -54,13 +66,43 @@ public final class RangeScan {
     RangeScan(MetricExpr.Range range, Set<String> outerNames, Steps steps) {
         this.range = range;
         Grouping grouping = range.grouping();
-        wantedNames = grouping.keepsNames() ? Set.copyOf(grouping.names()) : outerNames;
+        MetricExpr.Unwrap unwrap = range.unwrap();
+        wantedNames = new HashSet<>(grouping.keepsNames() ? grouping.names() : outerNames);
+        if (unwrap != null && !grouping.keepsNames()) wantedNames.remove(unwrap.label());
+        acceptsParserErrors =
+                grouping.keepsNames()
+                        && (outputLabels(range).contains(LabeledLine.ERROR)
+                                || range.steps().stream().anyMatch(RangeScan::testsError));
         windows = Windows.of(steps, range.rangeNanos(), range.offsetNanos());
         onlyCounts = range.unwrap() == null && !range.function().measuresBytes();
         buckets =
                 onlyCounts && grouping.keepsNames() && range.selection().onlyFilters()
                         ? windows.buckets()
                         : null;
+    }
+
+    private static boolean testsError(PipelineStep step) {
+        return step instanceof LabelFilter filter
+                && filter.labelsRead().contains(LabeledLine.ERROR);
+    }
+
+    /** Returns the labels that the grouping, the unwrapping and its filters name. */
+    private static Set<String> outputLabels(MetricExpr.Range range) {
+        var names = new HashSet<>(range.grouping().names());
+        if (range.unwrap() != null) {
+            names.add(range.unwrap().label());
+            names.addAll(range.unwrap().filters().labelsRead());
+        }
+        return names;
+    }
+
+    private LogSelection optimizedSelection() {
+        return new LogSelection(
+                range.selector(),
+                PipelineOptimizer.optimize(
+                        range.steps(),
+                        range.grouping().keepsNames() ? outputLabels(range) : null,
+                        range.function().measuresBytes()));
     }
 
     public String source() {
@@ -91,7 +133,7 @@ public final class RangeScan {
                 new ArrayList<>(
                         buckets != null
                                 ? range.selection().filters()
-                                : range.selection().stages(new SampleOutput()));
+                                : optimizedSelection().stages(new SampleOutput()));
         Aggregation aggregation =
                 buckets != null
                         ? countByLabels(buckets, calls)
@@ -162,22 +204,29 @@ public final class RangeScan {
             if (unwrap != null) {
                 String text = line.get(unwrap.label());
                 if (text.isEmpty()) return false;
-                sample = unwrap.conversion().convert(text);
-                if (sample == null)
-                    line.fail("SampleExtractionErr", unwrap.conversion().failure(unwrap.label()));
+                Double value = unwrap.conversion().convert(text);
+                if (value == null)
+                    LineError.SAMPLE.replace(line, unwrap.conversion().failure(unwrap.label()));
+                else if (!value.isNaN() || !range.function().ignoresNaN()) sample = value;
                 if (!unwrap.filters().apply(line)) return false;
             } else if (!onlyCounts) {
                 sample = (long) line.lineBytes().length;
             }
-            boolean countsErrors = unwrap == null && wantedNames.contains(LabeledLine.ERROR);
-            if (!countsErrors && line.find(LabeledLine.ERROR) != null) throw pipelineError(line);
+            String error = line.find(LabeledLine.ERROR);
+            if (error != null && !accepts(error)) throw pipelineError(line);
             row.set(SERIES, series(line).text());
             row.set(PANE, pane);
             if (!onlyCounts) row.set(SAMPLE, sample);
             return true;
         }
 
+        private boolean accepts(String error) {
+            return (range.unwrap() == null && wantedNames.contains(LabeledLine.ERROR))
+                    || (acceptsParserErrors && LineError.isFromParser(error));
+        }
+
         private Labels series(LabeledLine line) {
+            if (range.grouping().keepsNames() && wantedNames.isEmpty()) return Labels.NONE;
             Map<String, String> labels =
                     range.grouping().keepsNames() ? new HashMap<>() : line.allLabels();
             if (range.unwrap() != null) labels.remove(range.unwrap().label());

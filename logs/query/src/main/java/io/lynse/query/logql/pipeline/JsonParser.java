@@ -1,9 +1,9 @@
 package io.lynse.query.logql.pipeline;
 
-import io.lynse.events.extract.JsonCursor;
-import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.LabeledLine;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,50 +13,78 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The parsers {@code json} and {@code unpack}. Labels that precede a syntax error are kept. */
-public sealed interface JsonParser extends PipelineStep {
-    /** Adds the labels, or throws JsonSyntaxException. */
-    void read(byte[] json, LabeledLine line);
+public sealed interface JsonParser extends LineParser {
+    /** Adds the labels. Returns false at a syntax error. */
+    boolean read(LabeledLine line);
 
     @Override
     default boolean apply(LabeledLine line) {
-        try {
-            read(line.lineBytes(), line);
-        } catch (JsonSyntaxException invalid) {
-            // The details are a label, so a position would make a series of almost every line.
-            line.fail("JSONParserErr", "the line is not a valid JSON object");
-        }
+        // The details are a label, so a position would make a series of almost every line.
+        if (!read(line)) LineError.JSON.replace(line, "the line is not a valid JSON object");
         return true;
     }
 
     /** Extracts all members except arrays and nulls. */
-    record AllMembers() implements JsonParser {
-        @Override
-        public void read(byte[] json, LabeledLine line) {
-            flatten(new JsonCursor(json, 0, json.length), "", line);
+    record AllMembers(LabelDemand demand) implements JsonParser {
+        private static final int DEPTH_MAX = 64;
+
+        private enum Outcome {
+            END_OF_OBJECT,
+            DEMAND_MET,
+            MALFORMED
         }
 
-        private static void flatten(JsonCursor json, String prefix, LabeledLine line) {
-            for (json.beginObject(); json.nextMember(); ) {
-                line.charge(prefix.length());
-                String key = prefix + json.text().strip();
-                switch (json.peek()) {
-                    case OBJECT -> flatten(json, key + "_", line);
-                    case ARRAY, NULL -> json.readValue();
-                    case STRING, NUMBER, BOOLEAN -> {
-                        json.readValue();
-                        line.extract(key, json.text());
-                    }
+        @Override
+        public boolean read(LabeledLine line) {
+            if (demand.isMetBy(line)) return true;
+            JsonScanner json = JsonScanner.of(line.line(), "{");
+            return json != null && flatten(json, "", 1, line) != Outcome.MALFORMED;
+        }
+
+        private Outcome flatten(JsonScanner json, String prefix, int depth, LabeledLine line) {
+            if (depth > DEPTH_MAX) return Outcome.MALFORMED;
+            while (json.next() && json.skipValue()) {
+                char kind = json.kind();
+                if (kind == '[' || kind == 'n') continue;
+                if (kind != '{' && prefix.isEmpty() && !json.keyMayBeIn(demand)) continue;
+                String key = json.key();
+                if (key == null) return Outcome.MALFORMED;
+                String name = join(prefix, key.strip(), line);
+                if (kind == '{' && demand.includesPrefix(name)) {
+                    Outcome nested = flatten(json.enter(), name, depth + 1, line);
+                    if (nested != Outcome.END_OF_OBJECT) return nested;
+                } else if (kind != '{' && demand.includes(name)) {
+                    line.extract(name, json.label());
+                    if (demand.isMetBy(line)) return Outcome.DEMAND_MET;
                 }
             }
+            return json.isMalformed() ? Outcome.MALFORMED : Outcome.END_OF_OBJECT;
+        }
+
+        private static String join(String prefix, String key, LabeledLine line) {
+            if (prefix.isEmpty()) return key;
+            line.charge(prefix.length());
+            return key.isEmpty() ? prefix : prefix + "_" + key;
+        }
+
+        @Override
+        public @Nullable LineParser narrowedTo(LabelDemand other) {
+            return other.isEmpty() ? null : new AllMembers(other);
+        }
+
+        @Override
+        public boolean extractsAllKeys() {
+            return true;
         }
     }
 
     /**
-     * Extracts the values of expressions.
+     * Extracts the values of expressions. As in Loki, only the start of the line and these values
+     * can cause an error, so that a truncated line is still useful.
      *
      * @param paths for each label, the names of members and the Integer indexes of elements
      */
-    record Paths(Map<String, List<Object>> paths) implements JsonParser {
+    record Paths(Map<String, List<Object>> paths, LabelDemand demand) implements JsonParser {
         private static final Pattern STEP =
                 Pattern.compile(
                         "(?:^|(?<!^)\\.)([\\p{L}\\p{N}_@-]++)|\\[\\s*+(?:\"([^\"]*+)\"|(\\d{1,9}))\\s*+]");
@@ -77,45 +105,50 @@ public sealed interface JsonParser extends PipelineStep {
         }
 
         @Override
-        public void read(byte[] json, LabeledLine line) {
+        public boolean read(LabeledLine line) {
             paths.keySet().forEach(line::hideField);
-            paths.forEach(
-                    (name, path) -> {
-                        QueryWork.count(4L * json.length);
-                        line.set(
-                                line.extractedName(name),
-                                select(new JsonCursor(json, 0, json.length), path));
-                    });
-        }
-
-        private static String select(JsonCursor json, List<Object> path) {
-            if (json.peek() != JsonCursor.Kind.OBJECT && json.peek() != JsonCursor.Kind.ARRAY)
-                throw new JsonSyntaxException("expected an object or an array");
-            for (Object step : path) {
-                if (!(step instanceof Integer index
-                        ? enterElement(json, index)
-                        : enterMember(json, (String) step))) return "";
+            String text = line.line();
+            if (text.isEmpty()) return true;
+            boolean wasMet = demand.isMetBy(line);
+            if (!text.startsWith("\"") && JsonScanner.of(text, "{[") == null) return wasMet;
+            boolean isValid = true;
+            for (Map.Entry<String, List<Object>> path : paths.entrySet()) {
+                if (!demand.includes(path.getKey())) continue;
+                QueryWork.count(4L * text.length());
+                JsonScanner value = find(text, path.getValue());
+                boolean isComplete = value != null && value.skipValue();
+                isValid &= value == null || isComplete;
+                line.set(
+                        line.extractedName(path.getKey()),
+                        value != null && isComplete ? value.label() : "");
             }
-            if (json.peek() == JsonCursor.Kind.NULL) return "";
-            json.readValue();
-            return json.text();
+            return isValid || wasMet;
         }
 
-        private static boolean enterMember(JsonCursor json, String name) {
-            if (json.peek() != JsonCursor.Kind.OBJECT) return false;
-            for (json.beginObject(); json.nextMember(); json.readValue()) {
-                if (json.text().equals(name)) return true;
+        /** Returns a scanner at the start of the value, or null. */
+        private static @Nullable JsonScanner find(String text, List<Object> path) {
+            JsonScanner json = JsonScanner.of(text, "{[");
+            for (int i = 0; json != null && advanceTo(json, path.get(i)); ) {
+                if (++i == path.size()) return json;
+                json = json.kind() == '{' || json.kind() == '[' ? json.enter() : null;
+            }
+            return null;
+        }
+
+        private static boolean advanceTo(JsonScanner json, Object step) {
+            if (json.isArray() != (step instanceof Integer)) return false;
+            for (int index = 0; json.next(); index++) {
+                if (step instanceof Integer wanted ? wanted == index : step.equals(json.key()))
+                    return true;
+                // A word such as NaN is an error only in a value that the query extracts.
+                if (!json.skipValue() && "\"{[".indexOf(json.kind()) >= 0) break;
             }
             return false;
         }
 
-        private static boolean enterElement(JsonCursor json, int index) {
-            if (json.peek() != JsonCursor.Kind.ARRAY) return false;
-            json.beginArray();
-            for (int at = 0; json.nextElement(); json.readValue()) {
-                if (at++ == index) return true;
-            }
-            return false;
+        @Override
+        public @Nullable LineParser narrowedTo(LabelDemand other) {
+            return other.isEmpty() ? null : new Paths(paths, other);
         }
     }
 
@@ -123,22 +156,43 @@ public sealed interface JsonParser extends PipelineStep {
      * Restores a line that a shipper has packed into {@code _entry}. The other strings become
      * labels.
      */
-    record Packed() implements JsonParser {
+    record Packed(LabelDemand demand) implements JsonParser {
         @Override
-        public void read(byte[] bytes, LabeledLine line) {
-            var json = new JsonCursor(bytes, 0, bytes.length);
-            var strings = new LinkedHashMap<String, String>();
-            for (json.beginObject(); json.nextMember(); ) {
-                String name = json.text();
-                boolean isString = json.peek() == JsonCursor.Kind.STRING;
-                json.readValue();
-                QueryWork.allocate(LabeledLine.LABEL_BYTES + 2L * json.textLength());
-                if (isString) strings.putIfAbsent(name, json.text());
+        public boolean read(LabeledLine line) {
+            String text = line.line();
+            return text.isEmpty() || unpack(text, line) || demand.isMetBy(line);
+        }
+
+        private boolean unpack(String text, LabeledLine line) {
+            JsonScanner json = JsonScanner.of(text, "{");
+            if (json == null) return false;
+            var labels = new LinkedHashMap<String, String>();
+            String original = null;
+            while (json.next() && json.skipValue()) {
+                String key = json.key();
+                if (key == null) return false;
+                if (json.kind() != '"') continue;
+                if (key.equals("_entry")) {
+                    original = json.string();
+                    if (original == null) return false;
+                } else if (demand.includes(key.strip())) {
+                    String value = json.label();
+                    QueryWork.allocate(
+                            LabeledLine.LABEL_BYTES + 2L * (key.length() + value.length()));
+                    labels.put(key.strip(), value);
+                }
             }
-            String original = strings.remove("_entry");
-            if (original == null) return;
+            if (json.isMalformed()) return false;
+            if (original == null) return true;
+            QueryWork.allocate(2L * original.length());
             line.setLine(original);
-            strings.forEach(line::extract);
+            labels.forEach(line::extract);
+            return true;
+        }
+
+        @Override
+        public LineParser narrowedTo(LabelDemand other) {
+            return new Packed(other);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.lynse.query.logql.pipeline;
 
-import io.lynse.query.expression.Values;
 import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.syntax.ComparisonOperator;
@@ -9,10 +8,15 @@ import io.lynse.query.transform.ChunkFilter;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A condition on labels. */
 public sealed interface LabelFilter extends PipelineStep {
+    @Override
+    Set<String> labelsRead();
+
     @Override
     default boolean dropsLines() {
         return true;
@@ -39,6 +43,11 @@ public sealed interface LabelFilter extends PipelineStep {
         }
 
         @Override
+        public Set<String> labelsRead() {
+            return Set.of(name);
+        }
+
+        @Override
         public ChunkFilter chunkFilter() {
             return isDerived()
                     ? ChunkFilter.ofRows(row -> apply(new LabeledLine(row)))
@@ -47,6 +56,24 @@ public sealed interface LabelFilter extends PipelineStep {
 
         boolean isDerived() {
             return name.equals(DetectedLevel.LABEL) || LabeledLine.isErrorLabel(name);
+        }
+    }
+
+    /** Tests an address. As in Loki, a line with an error passes. */
+    record Address(Text condition) implements LabelFilter {
+        @Override
+        public boolean apply(LabeledLine line) {
+            return line.find(LabeledLine.ERROR) != null || condition.apply(line);
+        }
+
+        @Override
+        public Set<String> labelsRead() {
+            return condition.labelsRead();
+        }
+
+        @Override
+        public ChunkFilter chunkFilter() {
+            return condition.chunkFilter();
         }
     }
 
@@ -61,23 +88,53 @@ public sealed interface LabelFilter extends PipelineStep {
             String text = line.find(name);
             if (text == null) return false;
             Double value = conversion.convert(text);
-            if (value != null) return operator.accepts(Values.compareNumbers(value, limit));
-            line.fail("LabelFilterErr", conversion.failure(name));
-            return true;
+            if (value == null) {
+                line.fail("LabelFilterErr", conversion.failure(name));
+                return true;
+            }
+            if (value.isNaN()) return operator == ComparisonOperator.NOT_EQUAL;
+            return operator.accepts(value < limit ? -1 : value > limit ? 1 : 0);
+        }
+
+        @Override
+        public Set<String> labelsRead() {
+            return Set.of(name);
         }
     }
 
+    /** As in Loki, each operand runs and can set an error, even if an earlier operand is false. */
     record All(List<LabelFilter> operands) implements LabelFilter {
         @Override
         public boolean apply(LabeledLine line) {
-            return operands.stream().allMatch(each -> each.apply(line));
+            boolean passes = true;
+            for (LabelFilter each : operands) passes &= each.apply(line);
+            return passes;
+        }
+
+        @Override
+        public Set<String> labelsRead() {
+            return labelsReadBy(operands);
         }
     }
 
     record Any(List<LabelFilter> operands) implements LabelFilter {
         @Override
         public boolean apply(LabeledLine line) {
-            return operands.stream().anyMatch(each -> each.apply(line));
+            for (LabelFilter each : operands) {
+                if (each.apply(line)) return true;
+            }
+            return false;
         }
+
+        @Override
+        public Set<String> labelsRead() {
+            return labelsReadBy(operands);
+        }
+    }
+
+    private static Set<String> labelsReadBy(List<LabelFilter> filters) {
+        return filters.stream()
+                .flatMap(each -> each.labelsRead().stream())
+                .collect(Collectors.toSet());
     }
 }

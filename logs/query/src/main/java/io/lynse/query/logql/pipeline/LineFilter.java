@@ -9,20 +9,13 @@ import io.lynse.query.transform.ChunkFilter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Keeps the lines that match one of the alternatives, or none of them if it is negated. */
 public record LineFilter(List<Alternative> alternatives, boolean negated) implements PipelineStep {
     private static final Pattern NOT_ASCII = Pattern.compile("[^ -~]");
-
-    /** Without case, k and s also match the Kelvin sign and the long s. */
-    private static final Pattern NOT_ONLY_ASCII_IN_ANY_CASE = Pattern.compile("[^ -~]|[kKsS]");
-
-    private static final Pattern PLAIN_ALTERNATIVES =
-            Pattern.compile("(\\(\\?i\\))?([^\\\\.+*?()\\[\\]{}^$]*+)");
 
     /**
      * One operand of a filter.
@@ -36,30 +29,37 @@ public record LineFilter(List<Alternative> alternatives, boolean negated) implem
 
         public static Alternative containing(String text) {
             return new Alternative(
-                    line -> TextFunctions.contains(line, text),
-                    List.of(longestPart(text, NOT_ASCII)));
+                    line -> TextFunctions.contains(line, text), List.of(longestAsciiPart(text)));
         }
 
         public static Alternative matching(LinePattern pattern) {
             return new Alternative(
                     pattern::matches,
-                    List.of(longestPart(String.join("\n", pattern.literals()), NOT_ASCII)));
+                    List.of(longestAsciiPart(String.join("\n", pattern.literals()))));
         }
 
         public static Alternative matching(com.google.re2j.Pattern regex) {
-            Predicate<String> test = line -> Regexes.matcher(regex, line).find();
-            Matcher plain = PLAIN_ALTERNATIVES.matcher(regex.pattern());
-            if (!plain.matches()) return of(test);
-            Pattern separator = plain.group(1) == null ? NOT_ASCII : NOT_ONLY_ASCII_IN_ANY_CASE;
+            LiteralRegex literals = LiteralRegex.parse(regex.pattern());
+            if (literals == null)
+                return new Alternative(
+                        line -> Regexes.matcher(regex, line).find(),
+                        RegexNeedles.of(regex.pattern()));
+            LiteralRegex search = literals.forSearch();
+            // Without case, k and s also match the Kelvin sign and the long s.
             return new Alternative(
-                    test,
-                    Stream.of(plain.group(2).split("\\|", -1))
-                            .map(text -> longestPart(text, separator))
+                    search::matches,
+                    search.literals().stream()
+                            .map(
+                                    each ->
+                                            longestAsciiPart(
+                                                    search.ignoresCase()
+                                                            ? each.text().replaceAll("[ks]", "\n")
+                                                            : each.text()))
                             .toList());
         }
 
-        private static String longestPart(String text, Pattern separator) {
-            return separator
+        private static String longestAsciiPart(String text) {
+            return NOT_ASCII
                     .splitAsStream(text)
                     .max(Comparator.comparingInt(String::length))
                     .orElse("")
@@ -75,6 +75,11 @@ public record LineFilter(List<Alternative> alternatives, boolean negated) implem
     @Override
     public boolean dropsLines() {
         return true;
+    }
+
+    @Override
+    public Set<String> labelsRead() {
+        return Set.of();
     }
 
     private boolean matches(String line) {

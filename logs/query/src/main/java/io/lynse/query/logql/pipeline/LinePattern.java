@@ -3,6 +3,8 @@ package io.lynse.query.logql.pipeline;
 import io.lynse.query.expression.TextFunctions;
 import io.lynse.query.logql.label.LabeledLine;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -12,7 +14,7 @@ import java.util.regex.Pattern;
  *
  * @param literals the text before each capture, and after the last one
  */
-public record LinePattern(List<String> literals, List<String> captures) implements PipelineStep {
+public record LinePattern(List<String> literals, List<String> captures) implements LineParser {
     private static final String UNNAMED = "_";
     private static final Pattern CAPTURE = Pattern.compile("<([A-Za-z_]\\w*+)>");
 
@@ -51,7 +53,9 @@ public record LinePattern(List<String> literals, List<String> captures) implemen
     /** If the text after a capture is missing, that capture takes the rest of the line. */
     @Override
     public boolean apply(LabeledLine line) {
-        captures.forEach(line::hideField);
+        for (String name : captures) {
+            if (!name.equals(UNNAMED)) line.hideField(name);
+        }
         String text = line.line();
         if (text.isEmpty() || !text.startsWith(literals.getFirst())) return true;
         int at = literals.getFirst().length();
@@ -67,15 +71,29 @@ public record LinePattern(List<String> literals, List<String> captures) implemen
         return true;
     }
 
-    /** Returns whether the whole text matches, with at least one character in each capture. */
+    @Override
+    public @Nullable LineParser narrowedTo(LabelDemand demand) {
+        var narrowed =
+                new LinePattern(
+                        literals,
+                        captures.stream()
+                                .map(name -> demand.includes(name) ? name : UNNAMED)
+                                .toList());
+        return narrowed.names().isEmpty() ? null : narrowed;
+    }
+
+    /**
+     * Returns whether the text matches up to its end, with at least one character in each capture.
+     * As in Loki, other text can precede a pattern that starts with a literal.
+     */
     boolean matches(String text) {
-        if (captures.isEmpty()) return text.equals(literals.getFirst());
-        if (!text.startsWith(literals.getFirst()) || !text.endsWith(literals.getLast()))
-            return false;
-        int at = literals.getFirst().length();
-        for (String literal : literals.subList(1, captures.size())) {
+        if (!text.endsWith(literals.getLast())) return false;
+        if (captures.isEmpty()) return text.isEmpty() == literals.getFirst().isEmpty();
+        int at = 0;
+        for (int i = 0; i < captures.size(); i++) {
+            String literal = literals.get(i);
             TextFunctions.requireSearchable(text, literal);
-            int found = TextFunctions.indexOf(text, literal, at + 1);
+            int found = TextFunctions.indexOf(text, literal, i == 0 ? 0 : at + 1);
             if (found < 0) return false;
             at = found + literal.length();
         }

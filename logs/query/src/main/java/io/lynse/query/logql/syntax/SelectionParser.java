@@ -12,11 +12,14 @@ import io.lynse.query.logql.pipeline.AddressRange;
 import io.lynse.query.logql.pipeline.Conversion;
 import io.lynse.query.logql.pipeline.FormatStep;
 import io.lynse.query.logql.pipeline.JsonParser;
+import io.lynse.query.logql.pipeline.LabelDemand;
 import io.lynse.query.logql.pipeline.LabelFilter;
 import io.lynse.query.logql.pipeline.LineFilter;
 import io.lynse.query.logql.pipeline.LinePattern;
+import io.lynse.query.logql.pipeline.LiteralRegex;
 import io.lynse.query.logql.pipeline.LogSelection;
 import io.lynse.query.logql.pipeline.LogfmtParser;
+import io.lynse.query.logql.pipeline.PipelineOptimizer;
 import io.lynse.query.logql.pipeline.PipelineStep;
 import io.lynse.query.logql.pipeline.RegexpParser;
 import io.lynse.query.logql.pipeline.TextTemplate;
@@ -28,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -36,6 +40,8 @@ import java.util.function.Supplier;
 /** Parses one stream selector with its pipeline, and with its range if it has one. */
 final class SelectionParser {
     static final int CONDITIONS_MAX = 300;
+
+    private static final LabelFilter ALWAYS = new LabelFilter.All(List.of());
 
     private final LogQlScanner in;
     private final boolean hasRange;
@@ -54,7 +60,7 @@ final class SelectionParser {
     }
 
     LogSelection selection() {
-        return new LogSelection(selector, steps);
+        return new LogSelection(selector, PipelineOptimizer.optimize(steps, null, true));
     }
 
     MetricExpr.Range range(RangeFunction function, double parameter) {
@@ -69,7 +75,8 @@ final class SelectionParser {
         return new MetricExpr.Range(
                 function,
                 parameter,
-                selection(),
+                selector,
+                List.copyOf(steps),
                 unwrap,
                 rangeNanos,
                 offsetNanos,
@@ -114,8 +121,9 @@ final class SelectionParser {
             boolean filtersLines = in.at("|=", "|~", "|>", "!");
             if (!filtersLines) in.expect("|");
             if (!filtersLines && atLabelFilter()) {
-                if (unwrapped == null) steps.add(labelFilter());
-                else afterUnwrap.add(labelFilter());
+                LabelFilter filter = labelFilter(false);
+                if (unwrapped != null) afterUnwrap.add(filter);
+                else if (!filter.equals(ALWAYS)) steps.add(filter);
             } else if (unwrapped != null) {
                 throw in.invalid(start, "only label filters can follow unwrap");
             } else if (filtersLines) {
@@ -143,25 +151,48 @@ final class SelectionParser {
 
     private void readLineFilter() {
         boolean negated = in.at("!");
-        Supplier<LineFilter.Alternative> alternative;
+        Supplier<Optional<LineFilter.Alternative>> alternative;
         if (in.take("|=") || in.take("!=")) {
-            // Grafana's builder starts each query with this filter, which keeps every line.
-            int start = in.mark();
-            if (!negated && in.atString() && in.string().isEmpty() && !in.at("or")) return;
-            in.reset(start);
+            alternative = this::textAlternative;
+        } else if (in.take("|~") || in.take("!~")) {
+            alternative = this::regexAlternative;
+        } else if (in.take("|>") || in.take("!>")) {
             alternative =
                     () ->
-                            in.at("ip")
-                                    ? LineFilter.Alternative.of(addresses())
-                                    : LineFilter.Alternative.containing(in.string());
-        } else if (in.take("|~") || in.take("!~")) {
-            alternative = () -> LineFilter.Alternative.matching(regex());
-        } else if (in.take("|>") || in.take("!>")) {
-            alternative = () -> LineFilter.Alternative.matching(in.string(LinePattern::filter));
+                            Optional.of(
+                                    LineFilter.Alternative.matching(
+                                            in.string(LinePattern::filter)));
         } else {
             throw in.unexpected("!=, !~ or !>");
         }
-        steps.add(new LineFilter(in.list("or", alternative), negated));
+        // An empty dashboard variable gives an operand that matches every line. As in Loki, a
+        // filter ignores such an operand, unless the filter is negated.
+        List<Optional<LineFilter.Alternative>> operands = in.list("or", alternative);
+        List<LineFilter.Alternative> selective =
+                operands.stream().flatMap(Optional::stream).toList();
+        if (negated && selective.size() < operands.size())
+            steps.add(new LineFilter(List.of(LineFilter.Alternative.containing("")), true));
+        else if (!selective.isEmpty()) steps.add(new LineFilter(selective, negated));
+    }
+
+    /** Returns nothing for an operand that matches every line. */
+    private Optional<LineFilter.Alternative> textAlternative() {
+        if (in.at("ip")) return Optional.of(LineFilter.Alternative.of(addresses()));
+        return Optional.of(in.string())
+                .filter(text -> !text.isEmpty())
+                .map(LineFilter.Alternative::containing);
+    }
+
+    /** Returns nothing for an operand that matches every line. */
+    private Optional<LineFilter.Alternative> regexAlternative() {
+        return Optional.of(regex())
+                .filter(regex -> !isEmptyOrWildcard(regex.pattern()))
+                .map(LineFilter.Alternative::matching);
+    }
+
+    private static boolean isEmptyOrWildcard(String regex) {
+        LiteralRegex literals = LiteralRegex.parse(regex);
+        return literals != null && literals.isEmptyOrWildcard();
     }
 
     private Pattern regex() {
@@ -189,12 +220,12 @@ final class SelectionParser {
     private PipelineStep namedStep() {
         if (in.take("json"))
             return in.atName()
-                    ? new JsonParser.Paths(extractions(JsonParser.Paths::parse))
-                    : new JsonParser.AllMembers();
+                    ? new JsonParser.Paths(extractions(JsonParser.Paths::parse), LabelDemand.ALL)
+                    : new JsonParser.AllMembers(LabelDemand.ALL);
         if (in.take("logfmt")) return logfmt();
         if (in.take("regexp")) return regexp();
         if (in.take("pattern")) return in.string(LinePattern::parser);
-        if (in.take("unpack")) return new JsonParser.Packed();
+        if (in.take("unpack")) return new JsonParser.Packed(LabelDemand.ALL);
         if (in.take("decolorize")) return new FormatStep.Decolorize();
         if (in.take("line_format"))
             return new FormatStep.LineFormat(in.string(TextTemplate::parse));
@@ -226,8 +257,9 @@ final class SelectionParser {
             else if (in.take("--keep-empty")) keepsEmpty = true;
             else throw in.unexpected("--strict or --keep-empty");
         }
-        return new LogfmtParser(
-                in.atName() ? extractions(key -> key) : Map.of(), strict, keepsEmpty);
+        return in.atName()
+                ? LogfmtParser.NamedPairs.of(extractions(key -> key), strict)
+                : new LogfmtParser.AllPairs(strict, keepsEmpty, LabelDemand.ALL);
     }
 
     private PipelineStep regexp() {
@@ -263,7 +295,7 @@ final class SelectionParser {
 
     private LabelFilter.Text matcher(String name) {
         boolean negated = in.at("!");
-        if (in.take("=~") || in.take("!~")) return regexMatcher(name, negated);
+        if (in.take("=~") || in.take("!~")) return regexMatcher(name, negated, "(?s)");
         count();
         if (in.at(".", "-"))
             throw in.invalid(
@@ -279,62 +311,90 @@ final class SelectionParser {
                 name, value -> value.equals(wanted) != negated, negated ? null : wanted);
     }
 
-    private LabelFilter.Text regexMatcher(String name, boolean negated) {
-        count();
-        int start = in.mark();
-        Set<String> values = LiteralAlternatives.parse(in.string());
-        if (values != null)
-            return new LabelFilter.Text(name, value -> values.contains(value) != negated, null);
-        in.reset(start);
-        Pattern regex = in.regex("(?s)");
-        return new LabelFilter.Text(
-                name, value -> Regexes.matcher(regex, value).matches() != negated, null);
+    /**
+     * @param flags the flags of a regular expression that is more than a list of literals
+     */
+    private LabelFilter.Text regexMatcher(String name, boolean negated, String flags) {
+        Predicate<String> test = regexTest(flags);
+        return new LabelFilter.Text(name, negated ? test.negate() : test, null);
     }
 
-    private LabelFilter labelFilter() {
-        var any = new ArrayList<>(List.of(conjunction()));
-        while (in.take("or")) any.add(new LabelFilter.All(in.list("and", this::condition)));
-        // Loki documents the precedence of the keyword, but not that of a comma or a space.
-        int end = in.mark();
-        if (takeAnd())
-            throw in.invalid(
-                    end,
-                    "a comma or a space after 'or' is ambiguous; write 'and', or add parentheses");
+    private Predicate<String> regexTest(String flags) {
+        count();
+        int start = in.mark();
+        String text = in.string();
+        Set<String> values = LiteralAlternatives.parse(text);
+        if (values != null) return values::contains;
+        if (text.equals(".+") || text.equals("(.+)")) return value -> !value.isEmpty();
+        in.reset(start);
+        Pattern regex = in.regex(flags);
+        LiteralRegex literals = LiteralRegex.parse(text);
+        if (literals != null) return literals::matches;
+        return value -> Regexes.matcher(regex, value).matches();
+    }
+
+    /**
+     * @param followsOr whether an {@code or} precedes this text within its parentheses
+     */
+    private LabelFilter labelFilter(boolean followsOr) {
+        var any = new ArrayList<LabelFilter>();
+        do {
+            boolean isAfterOr = followsOr || !any.isEmpty();
+            List<LabelFilter> all = in.list("and", () -> conditionWithRest(isAfterOr));
+            any.add(all.size() == 1 ? all.getFirst() : new LabelFilter.All(all));
+        } while (in.take("or"));
         return any.size() == 1 ? any.getFirst() : new LabelFilter.Any(List.copyOf(any));
     }
 
-    private LabelFilter conjunction() {
-        var all = new ArrayList<LabelFilter>();
-        do {
-            all.add(condition());
-        } while (takeAnd());
-        return all.size() == 1 ? all.getFirst() : new LabelFilter.All(List.copyOf(all));
-    }
-
-    /** A comma or a blank between conditions also means {@code and}. */
-    private boolean takeAnd() {
-        return in.take("and") || in.take(",") || in.at("(") || (in.atName() && !in.at("or"));
+    /**
+     * In Loki's grammar, a comma or a blank joins the condition before it with the whole rest of
+     * the filter: {@code a or b, c or d} means {@code a or (b and (c or d))}.
+     */
+    private LabelFilter conditionWithRest(boolean followsOr) {
+        LabelFilter first = condition();
+        if (!in.take(",") && !in.at("(") && !(in.atName() && !in.at("and", "or"))) return first;
+        // Release 0.3.0 refuses this form.
+        if (followsOr) in.context().newSyntax().run();
+        return new LabelFilter.All(List.of(first, labelFilter(followsOr)));
     }
 
     private LabelFilter condition() {
-        if (in.at("(")) return in.inParentheses(this::labelFilter);
+        if (in.at("(")) return in.inParentheses(() -> labelFilter(false));
         String name = in.name();
+        if (in.at("=~", "!~")) return regexCondition(name);
         int start = in.mark();
         boolean needsQuantity = in.at("<", ">", "==");
         ComparisonOperator operator = comparison();
         if (operator == null || !(needsQuantity || in.atQuantity())) {
+            boolean testsAddress = in.at("ip");
             in.reset(start);
-            return matcher(name);
+            return testsAddress ? new LabelFilter.Address(matcher(name)) : matcher(name);
         }
         count();
         return in.quantity(
                 "a number, a duration or a size", literal -> compare(name, operator, literal));
     }
 
+    /**
+     * Unlike in a selector, an empty expression matches every value, and a dot does not match a
+     * line break. Grafana sends the empty expression for an empty variable.
+     */
+    private LabelFilter regexCondition(String name) {
+        boolean negated = in.at("!");
+        in.expect(negated ? "!~" : "=~");
+        int start = in.mark();
+        if (isEmptyOrWildcard(in.string())) {
+            count();
+            return negated ? new LabelFilter.Text(name, _ -> false, null) : ALWAYS;
+        }
+        in.reset(start);
+        return regexMatcher(name, negated, "");
+    }
+
     private static @Nullable LabelFilter compare(
             String name, ComparisonOperator operator, String literal) {
         for (Conversion type : Conversion.values()) {
-            Double limit = type.convert(literal);
+            Double limit = type.convertLiteral(literal);
             if (limit != null) return new LabelFilter.Compare(name, type, operator, limit);
         }
         return null;
