@@ -148,7 +148,7 @@ class LogQlTest {
                     {} !~ "(?i)gEt|SAY" → 46
                     {} |~ `status=\\d+` → 13
                     {} |= "\\"a\\\\b\\" -- ```x``` | head 0 \\xc3\\xa9*" → 5
-                    {} |> "<_> /<_> status=<_>" !> "GET<_>" → 23
+                    {} |> "<_> /<_> status=<_>" !> "GET /a<_>" → 23
                     {} |= ip("10.0.0.0/24") or ip("::1") → 16
                     {} | logfmt | ip != ip("10.0.0.1-10.0.0.255") → 3
                     {} | logfmt | status >= 500 → 23
@@ -326,7 +326,7 @@ class LogQlTest {
                     {} |= ip("localhost") → INVALID_QUERY → ip()
                     {} | distinct a → UNSUPPORTED_COMMAND → distinct
                     {} | line_format "{{ .a | upper }}" → INVALID_QUERY → upper
-                    {} | a="1" or b="2", c="3" → INVALID_QUERY → parentheses
+                    {} | a="1" or b="2", → INVALID_QUERY → position 21
                     {} | a > "1" → INVALID_QUERY → position 10
                     {} | pattern "<a><b>" → INVALID_QUERY → position 14
                     {} | json a="b..c" → INVALID_QUERY → position 13
@@ -341,7 +341,7 @@ class LogQlTest {
                     rate({}[1m]) by (a) → INVALID_QUERY → grouping
                     rate({}[1m]) or 0 → INVALID_QUERY → vector(0)
                     rate({}[1m]) / on () vector(1) → INVALID_QUERY → several matches
-                    sum(rate({} | json [1m])) → INVALID_QUERY → JSONParserErr
+                    sum by (n) (rate({} | json [1m])) → INVALID_QUERY → JSONParserErr
                     sum(rate({} | logfmt | unwrap status [1m])) → INVALID_QUERY → SampleExtractionErr
                     """)
     void refusesWithTheCause(String query, QueryException.Code code, String cause) {

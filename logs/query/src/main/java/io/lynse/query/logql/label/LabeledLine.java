@@ -56,6 +56,11 @@ public final class LabeledLine {
         this.row = row;
     }
 
+    /** Returns a new line of the same event, as it is before any step. */
+    public LabeledLine original() {
+        return new LabeledLine(row);
+    }
+
     public static boolean isErrorLabel(String name) {
         return name.equals(ERROR) || name.equals(ERROR_DETAILS);
     }
