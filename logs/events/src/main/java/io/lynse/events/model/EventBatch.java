@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -156,6 +157,10 @@ public final class EventBatch {
         int nameIndex = indexOfName(field);
         for (int event = 0; nameIndex >= 0 && event < count; event++)
             findValue(event, nameIndex, consumer);
+    }
+
+    public List<String> fieldNames() {
+        return List.of(names);
     }
 
     /** Returns the index of a field's name, or -1 if no event has the field. */

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -85,7 +84,7 @@ public final class Aggregation {
     private final int[] inputOfCall;
     private final boolean needsTime;
     private @Nullable SeriesLimit seriesLimit;
-    private Map<String, Function<Row, String>> derivedKeys = Map.of();
+    private Map<String, DerivedKey> derivedKeys = Map.of();
 
     private Aggregation(
             List<String> keys,
@@ -174,13 +173,13 @@ public final class Aggregation {
      * Returns an aggregation in which some keys are functions of the stored event, instead of
      * fields. Only chunk filters may precede it.
      */
-    public Aggregation withDerivedKeys(Map<String, Function<Row, String>> functions) {
+    public Aggregation withDerivedKeys(Map<String, DerivedKey> functions) {
         var derived = new Aggregation(keys, span, top, calls);
         derived.derivedKeys = Map.copyOf(functions);
         return derived;
     }
 
-    @Nullable Function<Row, String> derivedKey(String key) {
+    @Nullable DerivedKey derivedKey(String key) {
         return derivedKeys.get(key);
     }
 
@@ -237,8 +236,8 @@ public final class Aggregation {
     @Nullable List<@Nullable Object> keyValues(Row row) {
         List<@Nullable Object> values = new ArrayList<>(keys.size());
         for (String key : keys) {
-            Function<Row, String> derived = derivedKey(key);
-            values.add(derived == null ? row.get(key) : derived.apply(row));
+            DerivedKey derived = derivedKey(key);
+            values.add(derived == null ? row.get(key) : derived.valueOf(row));
         }
         if (isTimechart()) {
             values.set(0, bucketStart(Values.time(values.getFirst())));

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 
 /** Adds the events of chunks to a group table. Not thread-safe. */
 public final class ChunkAggregator {
@@ -152,7 +151,6 @@ public final class ChunkAggregator {
         boolean inOneBucket =
                 aggregation.isTimechart()
                         && aggregation.keys().lastIndexOf(LogEvent.TIME) == 0
-                        && !aggregation.hasDerivedKeys()
                         && bucket(chunk.minTimeNanos()) == bucket(chunk.maxTimeNanos());
         for (int slot = 0; slot < counts.length; slot++) {
             if (counts[slot] == 0) continue;
@@ -275,9 +273,10 @@ public final class ChunkAggregator {
         }
         for (String field : fields) {
             if (field.equals(LogEvent.INDEX)) continue;
-            Function<Row, String> derived = aggregation.derivedKey(field);
+            DerivedKey derived = aggregation.derivedKey(field);
             if (derived != null) {
-                slots.refine(chunk.size(), at -> derived.apply(row.reset(stream, reader, at)));
+                var codes = new int[chunk.size()];
+                slots.refine(derived.encode(stream, reader, rows, codes), codes);
                 continue;
             }
             String name = Row.columnName(field);

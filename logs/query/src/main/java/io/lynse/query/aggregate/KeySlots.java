@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.function.IntFunction;
 
 /**
  * Numbers the combinations of dictionary codes in the group keys of one chunk. Rows with the same
@@ -30,15 +29,6 @@ final class KeySlots {
     int[] slots() {
         if (slots == null) slots = new int[rows.length()];
         return slots;
-    }
-
-    /** Splits the slots by a key that has no dictionary. */
-    void refine(int chunkSize, IntFunction<String> keyOfRow) {
-        var codes = new int[chunkSize];
-        var dictionary = new HashMap<String, Integer>();
-        for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1))
-            codes[row] = dictionary.computeIfAbsent(keyOfRow.apply(row), _ -> dictionary.size());
-        refine(dictionary.size(), codes);
     }
 
     /** Splits the slots by one more key, whose codes are from 0 to before {@code codeCount}. */

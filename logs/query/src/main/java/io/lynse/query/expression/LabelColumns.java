@@ -1,8 +1,6 @@
 package io.lynse.query.expression;
 
 import io.lynse.query.source.ChunkReader;
-import io.lynse.query.source.FieldColumn;
-import io.lynse.query.source.FieldSummary;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,18 +8,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads the columns of a chunk by the names of LogQL labels. A label is the field of the same name.
- * In a row without that field, it is the first field that has the same {@link #spelling}, or else
- * the OTLP resource attribute with that spelling. Not thread-safe.
+ * Finds the stored fields of a chunk by the names of LogQL labels. A label is the field of the same
+ * name. In a row without that field, it is the first field that has the same {@link #spelling}, or
+ * else the OTLP resource attribute with that spelling. Not thread-safe.
  */
 public final class LabelColumns {
     private final ChunkReader reader;
-    private final Map<String, List<FieldColumn>> columns = new HashMap<>();
     private @Nullable Map<String, Set<String>> fieldsBySpelling;
 
     public LabelColumns(ChunkReader reader) {
@@ -53,35 +49,22 @@ public final class LabelColumns {
         return fields;
     }
 
-    /** Returns whether the chunk stores a field with this spelling. Reads no column. */
-    public boolean has(String label) {
-        return fieldsBySpelling().containsKey(label);
+    /** Is like {@link #fields}, but omits a name that the chunk does not store. */
+    public List<String> storedFields(String label) {
+        return fields(label).stream().filter(this::isStored).toList();
+    }
+
+    public boolean isStored(String field) {
+        return reader.fieldNames().contains(field);
     }
 
     private Map<String, Set<String>> fieldsBySpelling() {
         if (fieldsBySpelling == null) {
             var found = new HashMap<String, Set<String>>();
-            for (FieldSummary field : reader.fieldSummaries())
-                found.computeIfAbsent(spelling(field.name()), _ -> new TreeSet<>())
-                        .add(field.name());
+            for (String field : reader.fieldNames())
+                found.computeIfAbsent(spelling(field), _ -> new TreeSet<>()).add(field);
             fieldsBySpelling = found;
         }
         return fieldsBySpelling;
-    }
-
-    boolean reads(ChunkReader other) {
-        return reader.equals(other);
-    }
-
-    @Nullable Object value(String label, int row) {
-        for (FieldColumn column : columns.computeIfAbsent(label, this::read)) {
-            Object value = column.value(column.code(row));
-            if (value != null) return value;
-        }
-        return null;
-    }
-
-    private List<FieldColumn> read(String label) {
-        return fields(label).stream().map(reader::column).filter(Objects::nonNull).toList();
     }
 }

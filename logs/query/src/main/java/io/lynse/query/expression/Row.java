@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 
 /**
  * A mutable, reusable row. It is either a stored event, which is read on demand and overlaid with
@@ -35,7 +36,7 @@ public final class Row implements FieldLookup {
     private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
 
     private @Nullable ChunkReader reader;
-    private @Nullable LabelColumns labelColumns;
+    private @Nullable Object chunkView;
     private String stream = "";
     private int position;
     private long computedChars;
@@ -66,6 +67,7 @@ public final class Row implements FieldLookup {
      */
     public Row reset(String stream, ChunkReader reader, int position) {
         QueryWork.nextEvent();
+        if (!reader.equals(this.reader)) chunkView = null;
         this.stream = stream;
         this.reader = reader;
         this.position = position;
@@ -87,6 +89,7 @@ public final class Row implements FieldLookup {
     /** Drops the references to all values. */
     public void clear() {
         reader = null;
+        chunkView = null;
         values.clear();
     }
 
@@ -117,22 +120,30 @@ public final class Row implements FieldLookup {
         };
     }
 
-    /** Returns the stored value of a LogQL label as text. The row must be a stored event. */
-    public @Nullable String label(String name) {
-        Object value = name.equals(LogEvent.INDEX) ? stream : labelColumns().value(name, position);
-        return value == null ? null : Values.text(value);
+    /** Returns the stream of this stored event. */
+    public String stream() {
+        return stream;
     }
 
-    /** Returns whether the chunk of this stored event has a field with the spelling of a label. */
-    public boolean chunkHasLabel(String name) {
-        return labelColumns().has(name);
+    /** Returns the chunk of this stored event. */
+    public ChunkReader reader() {
+        return Objects.requireNonNull(reader);
     }
 
-    private LabelColumns labelColumns() {
-        ChunkReader current = Objects.requireNonNull(reader);
-        if (labelColumns == null || !labelColumns.reads(current))
-            labelColumns = new LabelColumns(current);
-        return labelColumns;
+    /** Returns the position of this stored event in its chunk. */
+    public int position() {
+        return position;
+    }
+
+    /**
+     * Returns an object that is created from the stream and the chunk of this stored event. The row
+     * keeps the object while it is reset to events of the same chunk.
+     */
+    public <T> T chunkView(Class<T> type, BiFunction<String, ChunkReader, T> create) {
+        if (type.isInstance(chunkView)) return type.cast(chunkView);
+        T view = create.apply(stream, reader());
+        chunkView = view;
+        return view;
     }
 
     @Override

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Presents the fields of a chunk without ANSI escape sequences. Lines stay as they are stored.
@@ -26,6 +28,7 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     private final Map<String, @Nullable FieldColumn> columns = new HashMap<>();
     private @Nullable BitSet colouredRows;
     private @Nullable LineParser parser;
+    private @Nullable Set<String> fieldNames;
 
     public AnsiFreeChunkReader(ChunkReader stored, int size) {
         this.stored = stored;
@@ -143,6 +146,12 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     @Override
     public List<FieldSummary> fieldSummaries() {
         return stored.fieldSummaries();
+    }
+
+    @Override
+    public Set<String> fieldNames() {
+        if (fieldNames == null) fieldNames = Collections.unmodifiableSet(stored.fieldNames());
+        return fieldNames;
     }
 
     @Override

@@ -11,9 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads a {@link BatchChunk} from the encoded batches, and decodes only what a query uses. The
@@ -120,6 +122,13 @@ final class BatchChunkReader implements ChunkReader {
         var summaries = new ArrayList<FieldSummary>();
         counts.forEach((key, count) -> summaries.add(new FieldSummary(key.name, key.type, count)));
         return summaries;
+    }
+
+    @Override
+    public Set<String> fieldNames() {
+        var names = new HashSet<String>();
+        for (BatchChunk.Numbered each : batches) names.addAll(each.batch().fieldNames());
+        return names;
     }
 
     @Override

@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads one chunk by column. Data is decoded on first use and kept by this reader, so a query pays
@@ -38,6 +40,13 @@ public interface ChunkReader extends AutoCloseable {
 
     /** Returns the number of rows for each combination of a field name and a type. */
     List<FieldSummary> fieldSummaries();
+
+    /** Returns at least the names of all stored fields. Reads no column and no event. */
+    default Set<String> fieldNames() {
+        var names = new HashSet<String>();
+        for (FieldSummary field : fieldSummaries()) names.add(field.name());
+        return names;
+    }
 
     /**
      * Returns false only if no row has a value of this field whose stored text equals {@code

@@ -9,9 +9,7 @@ import io.lynse.query.expression.CaseFolding;
 import io.lynse.query.expression.CompiledExpression;
 import io.lynse.query.expression.CompiledSearch;
 import io.lynse.query.expression.FieldLookup;
-import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
-import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.RequiredValue;
@@ -19,8 +17,6 @@ import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;
 import io.lynse.query.syntax.Expr;
 import io.lynse.query.syntax.SearchCondition;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -41,7 +37,8 @@ public final class ChunkFilter {
 
     private static final int CHUNK_PASS_STEPS = 16 << 10;
 
-    private interface Step {
+    /** Clears the rows of a chunk that fail a condition. */
+    public interface Step {
         void retain(String stream, ChunkReader reader, BitSet rows);
 
         /** Returns values without which the step keeps no row. */
@@ -95,36 +92,15 @@ public final class ChunkFilter {
         return new ChunkFilter(where(condition));
     }
 
-    /** Returns a filter that tests each row. */
-    public static ChunkFilter ofRows(Predicate<Row> test) {
-        return new ChunkFilter(byRow(test));
+    public static ChunkFilter ofChunks(Step step) {
+        return new ChunkFilter(step);
     }
 
-    /**
-     * Returns a filter on the text of a LogQL label, which is empty if the label is absent.
-     *
-     * @param onlyValue the only text that passes the test, if that is known
-     */
-    public static ChunkFilter ofLabel(
-            String label, @Nullable String onlyValue, Predicate<String> test) {
-        Predicate<@Nullable Object> accepts =
-                value -> test.test(value == null ? "" : Values.text(value));
-        return new ChunkFilter(
-                (stream, reader, rows) -> {
-                    List<String> fields = new LabelColumns(reader).fields(label);
-                    Step step =
-                            switch (fields.size()) {
-                                case 0 -> evaluate(Set.of(), _ -> test.test(""));
-                                case 1 ->
-                                        evaluate(
-                                                Set.copyOf(fields),
-                                                row -> accepts.test(row.get(fields.getFirst())));
-                                default -> byRow(row -> accepts.test(row.label(label)));
-                            };
-                    if (fields.size() == 1 && onlyValue != null)
-                        step = ifPresent(fields.getFirst(), List.of(onlyValue), step);
-                    step.retain(stream, reader, rows);
-                });
+    /** Clears rows whose field cannot have this text, mostly without reading the column. */
+    public static void retainPossiblyEqual(
+            ChunkReader reader, String field, String text, BitSet rows) {
+        if (hasOneSpelling(text))
+            reader.retainPossiblyEqual(field, List.of(CaseFolding.fold(text)), rows);
     }
 
     /**
@@ -140,6 +116,19 @@ public final class ChunkFilter {
         for (String needle : needles)
             searches.add((_, reader, rows) -> reader.retainContaining(needle, rows));
         return new ChunkFilter(new All(List.of(any(searches), exact)));
+    }
+
+    /** Returns a filter that keeps the rows that either filter keeps. */
+    public ChunkFilter or(ChunkFilter other) {
+        return new ChunkFilter(any(List.of(root, other.root)));
+    }
+
+    /** Tests one stored event, which is much slower than {@link #retain} for a whole chunk. */
+    public boolean accepts(Row row) {
+        var rows = new BitSet();
+        rows.set(row.position());
+        retain(row.stream(), row.reader(), rows);
+        return !rows.isEmpty();
     }
 
     /** Returns a filter that keeps the rows that this filter drops. */

@@ -42,7 +42,7 @@ class LogQlTest {
                                 "app",
                                 "api",
                                 "_labels",
-                                "app",
+                                "app,host",
                                 "host",
                                 "h1"),
                         event(
@@ -65,7 +65,7 @@ class LogQlTest {
                                 "app",
                                 "API",
                                 "_labels",
-                                "app",
+                                "app,host",
                                 "host",
                                 "h2"),
                         event(
@@ -76,7 +76,9 @@ class LogQlTest {
                                 "_labels",
                                 "app",
                                 "level",
-                                "WARNING")));
+                                "WARNING",
+                                "_metadata",
+                                "level")));
         SHARDS.b.append(
                 "otel",
                 List.of(
@@ -156,8 +158,8 @@ class LogQlTest {
                     {} | logfmt | took > 1s and took <= 1m → 12
                     {} | logfmt | size == 1024B or (size = 2KB, trace="t1") → 13
                     {} | json | __error__="" → 4
-                    {} | logfmt | level="WARNING" → 4
-                    {} | logfmt level | level="WARNING" → ''
+                    {} | logfmt | code="7" → 5
+                    {} | logfmt code | code="7" → ''
                     {} | json != "a" → ''
                     {} | decolorize |= "fatal from" → 6
                     {} | line_format "{{.app}}" |= "api" → 13
@@ -257,14 +259,13 @@ class LogQlTest {
 
     @Test
     void categorisesLabels() {
-        LogEntry entry = entries("{trace=\"t1\"} | logfmt status").getFirst();
+        LogEntry entry = entries("{} | trace=\"t1\" | logfmt status").getFirst();
 
         assertThat(entry.stream())
-                .isEqualTo(Map.of("app", "api", "index", "web", "detected_level", "error"));
-        assertThat(entry.metadata()).isEqualTo(Map.of("trace", "t1"));
+                .isEqualTo(Map.of("app", "api", "index", "web", "service_name", "api"));
+        assertThat(entry.metadata()).isEqualTo(Map.of("trace", "t1", "detected_level", "error"));
         assertThat(entry.parsed()).isEqualTo(Map.of("status", "500"));
-        assertThat(entries("{code=\"7\"}").getFirst().fields())
-                .isEqualTo(Map.of("code", "7", "service_name", "cart"));
+        assertThat(entries("{code=\"7\"}").getFirst().fields()).isEqualTo(Map.of("code", "7"));
     }
 
     @ParameterizedTest
@@ -279,12 +280,12 @@ class LogQlTest {
                     sum(count_over_time({}[5s] offset 4s)) → {}2.0
                     sum(rate(({} |= "GET")[10s])) → {}0.2
                     sum(bytes_over_time({}[1s] | line_format "é")) → {}2.0
-                    count_over_time({trace="t1"}[1m]) → {app=api, detected_level=error, index=web, trace=t1}1.0
+                    count_over_time({} | trace="t1" [1m]) → {app=api, detected_level=error, index=web, service_name=api, trace=t1}1.0
                     sum by (level, detected_level) (count_over_time({app="db"} | drop __error__[1m])) → {detected_level=warn, level=WARNING}1.0
                     max(count_over_time({index="otel"}[1m])) by (service_name) → {service_name=cart}1.0 {service_name=pay}1.0
-                    sum by (service_name, _time) (count_over_time({}[1m])) → {service_name=cart}1.0 {service_name=pay}1.0 {}4.0
+                    sum by (service_name, _time) (count_over_time({}[1m])) → {service_name=API}1.0 {service_name=api}2.0 {service_name=cart}1.0 {service_name=db}1.0 {service_name=pay}1.0
                     sum by (source) (count_over_time({}[1m])) → {source=s}1.0 {}5.0
-                    sum without (detected_level, host, trace) (count_over_time({app="api"}[1m])) → {app=api, index=web}2.0
+                    sum without (detected_level, host, trace) (count_over_time({app="api"}[1m])) → {app=api, index=web, service_name=api}2.0
                     sum_over_time({} | logfmt | keep took | unwrap duration(took) [1m]) → {}61.52
                     max_over_time({} | logfmt | unwrap bytes(size) [1m]) by () → {}2000.0
                     avg_over_time({} | logfmt | unwrap status | __error__="" [1m]) by (app) → {app=api}350.0
@@ -435,7 +436,8 @@ class LogQlTest {
                                 "_raw",
                                 "abc",
                                 LogQl.STREAM,
-                                "{detected_level=\"unknown\", index=\"otel\"}"));
+                                "{detected_level=\"unknown\", index=\"otel\","
+                                        + " service_name=\"cart\"}"));
     }
 
     @Test

@@ -23,6 +23,11 @@ record Entry(long timeNanos, String line, Map<String, String> labels) {
         return new Entry(timeNanos, line, changed);
     }
 
+    /** Returns this entry, which was pushed, with only its stream labels. */
+    Entry withoutMetadata() {
+        return with("trace", "").with("detected_level", "");
+    }
+
     int bytes() {
         return line.getBytes(UTF_8).length;
     }

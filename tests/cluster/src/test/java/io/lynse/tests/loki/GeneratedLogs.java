@@ -41,6 +41,8 @@ record GeneratedLogs(String index, List<Entry> entries) {
                                     level,
                                     "detected_level",
                                     level,
+                                    "service_name",
+                                    app,
                                     "host",
                                     "web-" + random.nextInt(6),
                                     "source",

@@ -24,7 +24,7 @@ record LokiClient(Api api) {
 
     /**
      * Pushes the label {@code trace} as structured metadata, and leaves the detection of the level
-     * to the server.
+     * and of the service to the server.
      */
     void push(List<Entry> entries) throws IOException {
         var streams = new ArrayList<Object>();
@@ -33,10 +33,13 @@ record LokiClient(Api api) {
                     entry.label("trace").isEmpty()
                             ? Map.of()
                             : Map.of("trace", entry.label("trace"));
+            Entry sent = entry.withoutMetadata();
+            if (sent.label("service_name").equals(sent.label("app")))
+                sent = sent.with("service_name", "");
             streams.add(
                     Map.of(
                             "stream",
-                            entry.with("trace", "").with("detected_level", "").labels(),
+                            sent.labels(),
                             "values",
                             List.of(
                                     List.of(

@@ -1,13 +1,18 @@
 package io.lynse.query.logql.label;
 
-import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.ReadableText;
-import io.lynse.query.expression.Row;
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.expression.LabelColumns;
+import io.lynse.query.logql.label.LabelSource.Input;
+import io.lynse.query.logql.label.LabelSource.Reading;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -47,18 +52,38 @@ public final class DetectedLevel {
 
     private DetectedLevel() {}
 
-    static String of(Row row) {
-        for (String field : FIELDS) {
-            String value = row.chunkHasLabel(field) ? row.label(field) : null;
-            String level = value == null ? null : ofValue(value.toLowerCase(Locale.ROOT));
-            if (level != null) return level;
+    /**
+     * What the client sent has priority over the fields of the line.
+     *
+     * @param labels the field of each pushed label
+     * @param metadata the field of each name of the structured metadata
+     */
+    static LabelSource source(
+            Map<String, String> labels, Map<String, String> metadata, LabelColumns columns) {
+        var fields = new LinkedHashSet<String>();
+        for (Map<String, String> sent : List.of(labels, metadata))
+            FIELDS.stream().map(sent::get).filter(Objects::nonNull).forEach(fields::add);
+        for (String name : FIELDS) {
+            // A resource attribute describes the sender, and not the event.
+            for (String field : columns.storedFields(name)) {
+                if (LabelColumns.spelling(field).equals(name)) fields.add(field);
+            }
         }
-        if (row.chunkHasLabel(OTLP_SEVERITY)
-                && row.get(OTLP_SEVERITY) instanceof Long number
-                && number >= 1
-                && number <= 4L * OTLP_LEVELS.size())
-            return OTLP_LEVELS.get((number.intValue() - 1) / 4);
-        return ofLine((String) Objects.requireNonNull(row.get(LogEvent.RAW)));
+        var inputs = new ArrayList<Input>();
+        for (String field : fields) inputs.add(new Input(field, Reading.LEVEL));
+        if (columns.isStored(OTLP_SEVERITY))
+            inputs.add(new Input(OTLP_SEVERITY, Reading.SEVERITY_NUMBER));
+        return new LabelSource(inputs, null, true);
+    }
+
+    static @Nullable String ofText(String value) {
+        return ofValue(value.toLowerCase(Locale.ROOT));
+    }
+
+    static @Nullable String ofSeverityNumber(Object value) {
+        return value instanceof Long number && number >= 1 && number <= 4L * OTLP_LEVELS.size()
+                ? OTLP_LEVELS.get((number.intValue() - 1) / 4)
+                : null;
     }
 
     /** The numbers are those of Pino and Bunyan. */
@@ -87,7 +112,8 @@ public final class DetectedLevel {
         };
     }
 
-    private static String ofLine(String stored) {
+    static String ofLine(String stored) {
+        QueryWork.count(QueryWork.ITEM_STEPS + stored.length());
         String line = ReadableText.withoutAnsi(stored);
         if (KLOG.matcher(line).lookingAt()) return ofInitial(line.charAt(0));
         for (int start = 0; start < Math.min(line.length(), SEARCHED_CHARS_MAX); ) {

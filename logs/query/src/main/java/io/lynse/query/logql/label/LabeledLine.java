@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,8 +36,6 @@ public final class LabeledLine {
     public static final int LABEL_BYTES = 144;
 
     private static final int COMPUTED_CHARS_MAX = 8 << 20;
-    private static final List<String> BUILT_IN =
-            List.of(LogEvent.INDEX, LogEvent.HOST, "source", "sourcetype", DetectedLevel.LABEL);
 
     private final Row row;
     private final Map<String, String> parsed = new HashMap<>();
@@ -48,8 +47,8 @@ public final class LabeledLine {
     private @Nullable Set<String> kept;
 
     private @Nullable String line;
-    private @Nullable List<String> pushedNames;
-    private @Nullable List<String> metadataNames;
+    private @Nullable LabelScheme scheme;
+    private boolean showsTenant;
     private long computedChars;
 
     public LabeledLine(Row row) {
@@ -58,7 +57,19 @@ public final class LabeledLine {
 
     /** Returns a new line of the same event, as it is before any step. */
     public LabeledLine original() {
-        return new LabeledLine(row);
+        var original = new LabeledLine(row);
+        original.showsTenant = showsTenant;
+        return original;
+    }
+
+    /** Makes {@link StoredLabel#TENANT} one of the stream labels. */
+    public void showTenant() {
+        showsTenant = true;
+    }
+
+    private LabelScheme scheme() {
+        if (scheme == null) scheme = ChunkLabels.of(row).scheme(row.position());
+        return scheme;
     }
 
     public static boolean isErrorLabel(String name) {
@@ -83,23 +94,30 @@ public final class LabeledLine {
         line = text;
     }
 
-    /** Returns the value of a label or of a stored field, or an empty string. */
+    /** Returns the value of a label, or an empty string. */
     public String get(String name) {
         return Objects.requireNonNullElse(find(name), "");
     }
 
-    /** Returns the value of a label or of a stored field, or null. */
+    /**
+     * Returns the value of a label or null. {@link LabelScheme} says which fields count as labels.
+     */
     public @Nullable String find(String name) {
         String value = parsed.get(name);
         QueryWork.count(16 + (value == null ? 0 : value.length()));
         if (value != null || !showsStored(name)) return value;
-        return stored(row, name);
+        return stored(name, false);
     }
 
-    /** Returns the value of a label before any step of a pipeline, or null. */
-    public static @Nullable String stored(Row row, String name) {
-        if (isErrorLabel(name)) return null;
-        return name.equals(DetectedLevel.LABEL) ? DetectedLevel.of(row) : row.label(name);
+    /**
+     * Returns the value that a selector tests, whatever the pipeline has done, or an empty string.
+     */
+    public String streamLabel(String name) {
+        return Objects.requireNonNullElse(stored(name, true), "");
+    }
+
+    private @Nullable String stored(String name, boolean inSelector) {
+        return scheme().source(name, inSelector).read(row.reader(), row.position());
     }
 
     private boolean showsStored(String name) {
@@ -139,11 +157,11 @@ public final class LabeledLine {
     }
 
     /**
-     * Returns the name under which a parser stores a label, so that it replaces no label of the
-     * event.
+     * Returns the name under which a parser stores a label, so that it replaces no stream label. As
+     * in Loki, it does replace metadata.
      */
     public String extractedName(String name) {
-        return isStoredLabel(name) || isErrorLabel(name) ? name + "_extracted" : name;
+        return isReserved(name) ? name + "_extracted" : name;
     }
 
     /**
@@ -151,18 +169,21 @@ public final class LabeledLine {
      * not match.
      */
     public void hideField(String name) {
-        if (!isStoredLabel(name)) hidden.add(name);
+        if (isField(name)) hidden.add(name);
     }
 
-    /**
-     * A query written for Loki expects no default host, source or source type on a pushed event, so
-     * a parser can replace them.
-     */
-    private boolean isStoredLabel(String name) {
-        if (name.equals(LogEvent.INDEX) || name.equals(DetectedLevel.LABEL)) return true;
-        QueryWork.count(pushedNames().size() + metadataNames().size());
-        if (pushedNames().contains(name) || metadataNames().contains(name)) return true;
-        return pushedNames().isEmpty() && BUILT_IN.contains(name) && row.label(name) != null;
+    /** A query that was written for Loki does not expect the name of the stream to be a label. */
+    private boolean isReserved(String name) {
+        if (isErrorLabel(name) || name.equals(StoredLabel.TENANT)) return true;
+        if (scheme().isPushed()) return scheme().wasSent(name) || name.equals(ServiceName.LABEL);
+        return scheme().streamNames().contains(name)
+                && (name.equals(DetectedLevel.LABEL) || stored(name, false) != null);
+    }
+
+    private boolean isField(String name) {
+        return !scheme().streamNames().contains(name)
+                && !scheme().metadataNames().contains(name)
+                && !name.equals(StoredLabel.TENANT);
     }
 
     /** Records an error, unless the line already has one. */
@@ -184,15 +205,13 @@ public final class LabeledLine {
     }
 
     public Map<String, String> streamLabels() {
-        Map<String, String> labels = visibleValues(BUILT_IN);
-        labels.putAll(visibleValues(pushedNames()));
+        Map<String, String> labels = visibleValues(scheme().streamNames());
+        if (showsTenant) labels.putAll(visibleValues(List.of(StoredLabel.TENANT)));
         return labels;
     }
 
     public Map<String, String> metadata() {
-        Map<String, String> labels = visibleValues(metadataNames());
-        BUILT_IN.forEach(labels::remove);
-        return labels;
+        return visibleValues(scheme().metadataNames());
     }
 
     public Map<String, String> parsedLabels() {
@@ -207,45 +226,29 @@ public final class LabeledLine {
         return labels;
     }
 
-    /** Returns the stored fields that are not labels. */
+    /** Returns the stored fields that are not labels, if a pipeline can read them. */
     public Map<String, String> otherFields() {
         var fields = new HashMap<String, String>();
+        if (!scheme().showsFields()) return fields;
         new TreeMap<>(row.toMap())
                 .forEach(
                         (field, value) -> {
                             if (ChunkReader.isBuiltIn(field) || PushedLabels.isNameList(field))
                                 return;
                             String name = LabelColumns.spelling(field);
-                            if (BUILT_IN.contains(name)
-                                    || isStoredLabel(name)
-                                    || !showsStored(name)) return;
+                            if (!isField(name) || !showsStored(name)) return;
                             if (name.equals(field) || !fields.containsKey(name))
                                 fields.put(name, Values.text(value));
                         });
         return fields;
     }
 
-    private Map<String, String> visibleValues(List<String> names) {
+    private Map<String, String> visibleValues(Collection<String> names) {
         var labels = new HashMap<String, String>();
         for (String name : names) {
             String value = showsStored(name) ? get(name) : "";
             if (!value.isEmpty()) labels.put(name, value);
         }
         return labels;
-    }
-
-    private List<String> pushedNames() {
-        if (pushedNames == null) pushedNames = namesIn(PushedLabels.LABELS);
-        return pushedNames;
-    }
-
-    private List<String> metadataNames() {
-        if (metadataNames == null) metadataNames = namesIn(PushedLabels.METADATA);
-        return metadataNames;
-    }
-
-    private List<String> namesIn(String field) {
-        if (!(row.get(field) instanceof String list)) return List.of();
-        return PushedLabels.names(list).stream().map(LabelColumns::spelling).toList();
     }
 }

@@ -1,8 +1,12 @@
 package io.lynse.query.logql.pipeline;
 
+import io.lynse.error.LynseException;
 import io.lynse.events.model.LogEvent;
+import io.lynse.model.Names;
 import io.lynse.query.expression.Row;
+import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.LabeledLine;
+import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.transform.ChunkFilter;
@@ -34,14 +38,22 @@ public final class LogSelection {
     }
 
     private final List<LabelFilter.Text> selector;
+    private final List<LabelFilter.Text> tenants;
     private final List<Stage> filters = new ArrayList<>();
     private final List<PipelineStep> rowSteps = new ArrayList<>();
 
     public LogSelection(List<LabelFilter.Text> selector, List<PipelineStep> steps) {
-        this.selector = List.copyOf(selector);
+        this.selector =
+                selector.stream().filter(each -> !each.name().equals(StoredLabel.TENANT)).toList();
+        tenants = selector.stream().filter(each -> each.name().equals(StoredLabel.TENANT)).toList();
         selector.stream()
-                .sorted(Comparator.comparing(LabelFilter.Text::isDerived))
-                .forEach(this::add);
+                // The level comes last, because it can need the line.
+                .sorted(Comparator.comparing(each -> each.name().equals(DetectedLevel.LABEL)))
+                .map(
+                        each ->
+                                StoredLabel.inSelector(each.name())
+                                        .filter(each.onlyValue(), each.test()))
+                .forEach(filter -> filters.add(new ChunkStage(filter)));
         steps.forEach(this::add);
     }
 
@@ -58,20 +70,35 @@ public final class LogSelection {
                     default -> null;
                 };
         if (filter == null) rowSteps.add(step);
-        else filters.add(new ChunkStage(step, filter));
+        else filters.add(new ChunkStage(filter));
     }
 
+    /** Returns the matchers of the selector, except those of the tenant. */
     public List<LabelFilter.Text> selector() {
         return selector;
     }
 
-    /** Returns the pattern of the streams to read. The filters still test each stream's name. */
+    /**
+     * Returns the pattern of the streams to read. The filters still test each event. For a tenant,
+     * {@code index} is a label like any other, so it does not choose the stream.
+     */
     public String source() {
-        for (LabelFilter.Text matcher : selector) {
-            if (matcher.name().equals(LogEvent.INDEX) && matcher.onlyValue() != null)
-                return matcher.onlyValue();
+        Stream<LabelFilter.Text> matchers =
+                tenants.isEmpty()
+                        ? selector.stream().filter(each -> each.name().equals(LogEvent.INDEX))
+                        : tenants.stream();
+        return matchers.map(LabelFilter.Text::onlyValue)
+                .filter(value -> value != null && isStreamName(value))
+                .findFirst()
+                .orElse("*");
+    }
+
+    private static boolean isStreamName(String value) {
+        try {
+            return Names.stream(value).equals(value);
+        } catch (LynseException invalid) {
+            return false;
         }
-        return "*";
     }
 
     /** Returns whether the {@link #filters} are the whole pipeline. */
@@ -89,10 +116,13 @@ public final class LogSelection {
 
     /** Returns the stages, which must be the first of their pipeline. */
     public List<Stage> stages(Output output) {
-        return Stream.concat(filters.stream(), Stream.of(new LineStage(rowSteps, output))).toList();
+        // As in Loki, the tenant is a label only in a query that can read several tenants.
+        boolean showsTenant = tenants.stream().anyMatch(each -> each.onlyValue() == null);
+        var lines = new LineStage(rowSteps, output, showsTenant);
+        return Stream.concat(filters.stream(), Stream.of(lines)).toList();
     }
 
-    private record ChunkStage(PipelineStep step, ChunkFilter chunkFilter) implements RowStage {
+    private record ChunkStage(ChunkFilter chunkFilter) implements RowStage {
         @Override
         public @Nullable Collection<String> reads() {
             return null;
@@ -105,11 +135,12 @@ public final class LogSelection {
 
         @Override
         public Predicate<Row> compile() {
-            return row -> step.apply(new LabeledLine(row));
+            return chunkFilter::accepts;
         }
     }
 
-    private record LineStage(List<PipelineStep> steps, Output output) implements RowStage {
+    private record LineStage(List<PipelineStep> steps, Output output, boolean showsTenant)
+            implements RowStage {
         @Override
         public @Nullable Collection<String> reads() {
             return null;
@@ -129,6 +160,7 @@ public final class LogSelection {
         public Predicate<Row> compile() {
             return row -> {
                 var line = new LabeledLine(row);
+                if (showsTenant) line.showTenant();
                 for (PipelineStep step : steps) {
                     if (!step.apply(line)) return false;
                 }

@@ -1,0 +1,194 @@
+package io.lynse.query.logql.label;
+
+import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
+import io.lynse.query.aggregate.DerivedKey;
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.expression.Row;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.FieldColumn;
+import io.lynse.query.transform.ChunkFilter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/**
+ * A label of the events as they are stored. Filters and group keys read it by column, and convert
+ * each dictionary code once. An absent label is empty. Thread-safe.
+ *
+ * @param inSelector whether a selector reads the label. A selector does not see metadata.
+ */
+public record StoredLabel(String name, boolean inSelector) implements DerivedKey {
+    /** The name of an event's stream. No client can set this label. */
+    public static final String TENANT = "__tenant_id__";
+
+    public static StoredLabel inSelector(String name) {
+        return new StoredLabel(name, true);
+    }
+
+    public static StoredLabel inPipeline(String name) {
+        return new StoredLabel(name, false);
+    }
+
+    /** Returns the names of the stream labels of a pushed event, given its {@code _labels}. */
+    public static Set<String> namesOfPushed(String list) {
+        return LabelScheme.streamNames(LabelScheme.fieldsByName(PushedLabels.names(list)));
+    }
+
+    @Override
+    public String valueOf(Row row) {
+        ChunkLabels chunk = ChunkLabels.of(row);
+        LabelSource source = chunk.scheme(row.position()).source(name, inSelector);
+        return Objects.requireNonNullElse(source.read(chunk.reader(), row.position()), "");
+    }
+
+    /**
+     * Returns a filter on the label's text.
+     *
+     * @param onlyValue the only text that passes the test, if that is known
+     */
+    public ChunkFilter filter(@Nullable String onlyValue, Predicate<String> test) {
+        ChunkFilter byLabel =
+                ChunkFilter.ofChunks(
+                        (stream, reader, rows) -> {
+                            Map<LabelSource, BitSet> parts = partition(stream, reader, rows);
+                            rows.clear();
+                            parts.forEach(
+                                    (source, part) ->
+                                            rows.or(
+                                                    matches(
+                                                            source, reader, part, onlyValue,
+                                                            test)));
+                        });
+        return inSelector && onlyValue != null && SourceMatcher.isNamedBy(name)
+                ? byLabel.or(SourceMatcher.filter(name, onlyValue))
+                : byLabel;
+    }
+
+    private Map<LabelSource, BitSet> partition(String stream, ChunkReader reader, BitSet rows) {
+        boolean isStream =
+                name.equals(TENANT)
+                        || (name.equals(LogEvent.INDEX)
+                                && !reader.fieldNames().contains(PushedLabels.CLIENT_INDEX));
+        if (isStream) return Map.of(LabelSource.ofConstant(stream), (BitSet) rows.clone());
+        return new ChunkLabels(stream, reader)
+                .partition(rows, scheme -> scheme.source(name, inSelector));
+    }
+
+    /** Returns the rows that pass the test. Changes the given set. */
+    private static BitSet matches(
+            LabelSource source,
+            ChunkReader reader,
+            BitSet undecided,
+            @Nullable String onlyValue,
+            Predicate<String> test) {
+        var matches = new BitSet();
+        boolean fallbackMayPass =
+                source.detectsLevel()
+                        || test.test(Objects.requireNonNullElse(source.constant(), ""));
+        for (int i = 0; i < source.inputs().size() && !undecided.isEmpty(); i++) {
+            LabelSource.Input input = source.inputs().get(i);
+            var passed = (BitSet) undecided.clone();
+            if (onlyValue != null && input.reading().keepsText())
+                ChunkFilter.retainPossiblyEqual(reader, input.field(), onlyValue, passed);
+            retain(reader, input, passed, value -> value != null && test.test(value));
+            matches.or(passed);
+            if (i + 1 == source.inputs().size() && !fallbackMayPass) return matches;
+            retain(reader, input, undecided, Objects::isNull);
+        }
+        if (!source.detectsLevel()) {
+            if (fallbackMayPass) matches.or(undecided);
+            return matches;
+        }
+        var passesByLevel = new HashMap<String, Boolean>();
+        for (int row = undecided.nextSetBit(0); row >= 0; row = undecided.nextSetBit(row + 1)) {
+            if (passesByLevel.computeIfAbsent(fallback(source, reader, row), test::test))
+                matches.set(row);
+        }
+        return matches;
+    }
+
+    private static void retain(
+            ChunkReader reader,
+            LabelSource.Input input,
+            BitSet rows,
+            Predicate<@Nullable String> test) {
+        if (rows.isEmpty()) return;
+        FieldColumn column = reader.column(input.field());
+        if (column == null) {
+            if (!test.test(null)) rows.clear();
+            return;
+        }
+        IntPredicate acceptsCode =
+                code -> {
+                    QueryWork.nextEvent();
+                    return test.test(input.reading().apply(column.value(code)));
+                };
+        column.retain(rows, acceptsCode);
+    }
+
+    private static String fallback(LabelSource source, ChunkReader reader, int row) {
+        if (source.detectsLevel()) QueryWork.nextEvent();
+        return Objects.requireNonNullElse(source.fallback(reader, row), "");
+    }
+
+    @Override
+    public int encode(String stream, ChunkReader reader, BitSet rows, int[] codes) {
+        var dictionary = new HashMap<String, Integer>();
+        partition(stream, reader, rows)
+                .forEach((source, part) -> encode(source, reader, part, dictionary, codes));
+        return dictionary.size();
+    }
+
+    private static void encode(
+            LabelSource source,
+            ChunkReader reader,
+            BitSet undecided,
+            Map<String, Integer> dictionary,
+            int[] codes) {
+        for (LabelSource.Input input : source.inputs()) {
+            FieldColumn column = undecided.isEmpty() ? null : reader.column(input.field());
+            if (column != null) encode(column, input.reading(), undecided, dictionary, codes);
+        }
+        int code = -1;
+        for (int row = undecided.nextSetBit(0); row >= 0; row = undecided.nextSetBit(row + 1)) {
+            if (code < 0 || source.detectsLevel())
+                code = codeOf(fallback(source, reader, row), dictionary);
+            codes[row] = code;
+        }
+    }
+
+    /** Encodes the rows for which the column gives a label, and clears them. */
+    private static void encode(
+            FieldColumn column,
+            LabelSource.Reading reading,
+            BitSet undecided,
+            Map<String, Integer> dictionary,
+            int[] codes) {
+        // By the column's code: 0 if unknown, -1 if it gives no label, or the label's code plus 1.
+        var known = new int[column.codeLimit()];
+        var remaining = new BitSet();
+        for (int row = undecided.nextSetBit(0); row >= 0; row = undecided.nextSetBit(row + 1)) {
+            int stored = column.code(row);
+            if (known[stored] == 0) {
+                QueryWork.nextEvent();
+                String value = reading.apply(column.value(stored));
+                known[stored] = value == null ? -1 : codeOf(value, dictionary) + 1;
+            }
+            if (known[stored] < 0) remaining.set(row);
+            else codes[row] = known[stored] - 1;
+        }
+        undecided.and(remaining);
+    }
+
+    private static int codeOf(String value, Map<String, Integer> dictionary) {
+        return dictionary.computeIfAbsent(value, _ -> dictionary.size());
+    }
+}
