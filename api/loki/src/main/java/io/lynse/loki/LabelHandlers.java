@@ -10,8 +10,8 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.logql.LogQl;
+import io.lynse.query.logql.label.StoredLabel;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -22,7 +22,6 @@ import org.springframework.web.bind.annotation.RestController;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -61,12 +60,14 @@ final class LabelHandlers {
                         QueryArgument.field(PushedLabels.LABELS));
         var names = new TreeSet<String>();
         for (Map<String, Object> row : aggregate(request, selector(request), List.of(), commands)) {
-            names.addAll(List.of("index", "detected_level"));
+            if (row.get(PushedLabels.LABELS) instanceof String pushed) {
+                names.addAll(StoredLabel.namesOfPushed(pushed));
+                continue;
+            }
+            names.addAll(List.of("index", "detected_level", "service_name"));
             for (String name : List.of("host", "source", "sourcetype")) {
                 if (LokiQueries.number(row, name) > 0) names.add(name);
             }
-            if (row.get(PushedLabels.LABELS) instanceof String pushed)
-                Arrays.stream(pushed.split(",")).map(LabelColumns::spelling).forEach(names::add);
         }
         LokiResponses.sendData(response, names);
     }

@@ -117,7 +117,7 @@ abstract class LokiApiContract {
                                         entry ->
                                                 entry.line().startsWith("{")
                                                         && entry.label("trace").equals("t1"))
-                                .map(entry -> entry.with("trace", ""))
+                                .map(Entry::withoutMetadata)
                                 .toList());
         JsonNode categories = data.at("/result/0/values/0/2");
         assertThat(LokiClient.labels(categories.required("structuredMetadata")))
@@ -158,11 +158,11 @@ abstract class LokiApiContract {
         List<String> names =
                 List.of(
                         "app",
-                        "detected_level",
                         "env",
                         "host",
                         "index",
                         "level",
+                        "service_name",
                         "source",
                         "sourcetype");
         assertThat(strings(get("labels", logs.selector()).required("data"))).isEqualTo(names);
@@ -301,7 +301,7 @@ abstract class LokiApiContract {
         assertThat(context)
                 .containsExactlyInAnyOrderElementsOf(
                         logs.entries().stream()
-                                .map(entry -> entry.with("trace", ""))
+                                .map(Entry::withoutMetadata)
                                 .filter(
                                         entry ->
                                                 entry.labels()
@@ -437,7 +437,7 @@ abstract class LokiApiContract {
 
     private List<Map<String, String>> streams() {
         return logs.entries().stream()
-                .map(entry -> entry.with("trace", "").labels())
+                .map(entry -> entry.withoutMetadata().labels())
                 .distinct()
                 .toList();
     }

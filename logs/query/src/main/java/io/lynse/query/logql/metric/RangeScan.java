@@ -2,11 +2,13 @@ package io.lynse.query.logql.metric;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.aggregate.Aggregation;
+import io.lynse.query.aggregate.DerivedKey;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Labels;
+import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.logql.pipeline.LabelFilter;
 import io.lynse.query.logql.pipeline.LineError;
 import io.lynse.query.logql.pipeline.LogSelection;
@@ -29,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * The pipeline of one range function. It aggregates events by series and pane on the shards.
@@ -144,23 +145,14 @@ public final class RangeScan {
 
     private Aggregation countByLabels(Span span, List<AggregateCall> calls) {
         List<String> names = range.grouping().names();
-        var derived = new HashMap<String, Function<Row, String>>();
-        for (String name : names) {
-            if (!keyOf(name).equals(name))
-                derived.put(
-                        keyOf(name),
-                        row -> Objects.requireNonNullElse(LabeledLine.stored(row, name), ""));
-        }
+        var derived = new HashMap<String, DerivedKey>();
+        for (String name : names) derived.put(keyOf(name), StoredLabel.inPipeline(name));
         return Aggregation.overTime(span, names.stream().map(RangeScan::keyOf).toList(), calls)
                 .withDerivedKeys(derived);
     }
 
-    /**
-     * A label with an underscore can be derived, or stand for several fields. Any other is a
-     * column.
-     */
     private static String keyOf(String label) {
-        return label.contains("_") ? SERIES + label : label;
+        return SERIES + label;
     }
 
     /** Returns the series of a result row. */

@@ -30,7 +30,7 @@ public record FieldOutput(List<String> labels, boolean writesLine) implements Lo
         return switch (name) {
             case STREAM -> Labels.of(line.streamLabels()).text();
             case BYTES -> (long) line.lineBytes().length;
-            default -> line.get(name);
+            default -> line.streamLabel(name);
         };
     }
 

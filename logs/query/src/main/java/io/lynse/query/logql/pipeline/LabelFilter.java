@@ -1,7 +1,7 @@
 package io.lynse.query.logql.pipeline;
 
-import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.LabeledLine;
+import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.transform.ChunkFilter;
 
@@ -49,13 +49,7 @@ public sealed interface LabelFilter extends PipelineStep {
 
         @Override
         public ChunkFilter chunkFilter() {
-            return isDerived()
-                    ? ChunkFilter.ofRows(row -> apply(new LabeledLine(row)))
-                    : ChunkFilter.ofLabel(name, onlyValue, test);
-        }
-
-        boolean isDerived() {
-            return name.equals(DetectedLevel.LABEL) || LabeledLine.isErrorLabel(name);
+            return StoredLabel.inPipeline(name).filter(onlyValue, test);
         }
     }
 
