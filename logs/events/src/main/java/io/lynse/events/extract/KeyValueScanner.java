@@ -41,6 +41,21 @@ final class KeyValueScanner {
         }
     }
 
+    /** Is like {@link #scan}, but skips each quoted text that is not the value of a pair. */
+    static void scanOutsideQuotes(byte[] line, int start, int end, LogEvent event) {
+        int from = start;
+        for (int at = start; at < end; at++) {
+            if (line[at] != '"') continue;
+            int closing = closingQuote(line, at + 1, end);
+            if (at == start || line[at - 1] != '=') {
+                scan(line, from, at, event);
+                from = closing + 1;
+            }
+            at = closing;
+        }
+        scan(line, from, end, event);
+    }
+
     /** Returns whether the first word is a pair, as in a line of logfmt. */
     static boolean startsWithPair(byte[] line, int start, int end) {
         int at = start;
@@ -83,7 +98,7 @@ final class KeyValueScanner {
     }
 
     /** Returns the position of the closing quote, or at least {@code end} if there is none. */
-    private static int closingQuote(byte[] line, int from, int end) {
+    static int closingQuote(byte[] line, int from, int end) {
         int i = from;
         while (i < end && line[i] != '"') i += line[i] == '\\' ? 2 : 1;
         return i;

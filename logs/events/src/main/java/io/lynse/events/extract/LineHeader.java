@@ -20,6 +20,8 @@ final class LineHeader {
     private static final int ISO_DATE_BYTES = "2015-10-18".length();
     private static final int RSYSLOG_TIMESTAMP_BYTES = "2015-10-18T18:01:47.123456+02:00".length();
     private static final int LEVEL_BYTES_MAX = "information".length();
+    private static final int RFC_5424_WORDS = 5;
+    private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF"; // its bytes in UTF-8
     private static final Set<String> LEVELS =
             Set.of(
                     """
@@ -35,6 +37,7 @@ final class LineHeader {
     private final TextCursor in = new TextCursor();
     private int timestampStart;
     private boolean hasPriority;
+    private boolean hasVersion;
 
     /** Returns false for most text without a header, at almost no cost. */
     static boolean mayStart(byte[] text, int offset, int length) {
@@ -50,13 +53,75 @@ final class LineHeader {
         in.numberAfter('<', 1, 3);
         in.expect('>');
         hasPriority = !in.mismatch;
+        hasVersion = hasPriority && in.skip("1 ");
         if (!hasPriority) {
             in.backTo(from);
-        } else if (!in.skip("1 ")) {
+        } else if (!hasVersion) {
             in.skip(' ');
         }
         timestampStart = in.position;
         return timestampStart;
+    }
+
+    /**
+     * Returns the position after the priority, the leading timestamp, and the rest of a header of
+     * syslog or CRI. Each of them can be absent.
+     */
+    int messageStart(Shape timestamp, int timestampEnd) {
+        if (timestamp == Shape.ABSENT && !hasPriority) return timestampStart;
+        if (timestamp != Shape.ABSENT) in.position = timestampEnd;
+        if (hasVersion) {
+            skipRfc5424Header();
+        } else {
+            if (!in.skip(']')) in.skip(':');
+            skipSpaces();
+            int from = in.position;
+            if (!skipContainerStream()) skipTag(from);
+            skipSpaces();
+        }
+        int start = in.position;
+        in.position = timestampStart;
+        return start;
+    }
+
+    /** Skips the rest of the timestamp, four words, the structured data and a byte order mark. */
+    private void skipRfc5424Header() {
+        for (int word = 0; word < RFC_5424_WORDS; word++) {
+            while (in.position < in.end && !in.skip(' ')) in.position++;
+        }
+        if (!in.skip('-')) {
+            while (in.skip('[')) {
+                while (in.position < in.end && !in.skip(']')) {
+                    int last =
+                            in.peek(0) == '"'
+                                    ? KeyValueScanner.closingQuote(in.text, in.position + 1, in.end)
+                                    : in.position;
+                    in.position = Math.min(in.end, last + 1);
+                }
+            }
+        }
+        skipSpaces();
+        in.skip(BYTE_ORDER_MARK);
+        skipSpaces();
+    }
+
+    /**
+     * Moves after a tag such as {@code nginx:} among the first two words, or else to the first
+     * word. In {@code unix: - -}, the word is a client and not a tag.
+     */
+    private void skipTag(int from) {
+        in.position = from;
+        for (int word = 0; word < 2; word++) {
+            while (in.peek(0) > ' ' && in.peek(0) != '=') in.position++;
+            if (!in.skip(' ')) break;
+            boolean isTag = in.position - 2 >= from && in.text[in.position - 2] == ':';
+            if (isTag && in.peek(0) != '-') return;
+        }
+        in.position = from;
+    }
+
+    private void skipSpaces() {
+        while (in.peek(0) == ' ') in.position++;
     }
 
     /** Sets the syslog {@code host} or CRI's {@code stream} that follows the leading timestamp. */
@@ -71,7 +136,7 @@ final class LineHeader {
             return;
         }
         if (!in.skip(' ')) return;
-        while (in.peek(0) == ' ') in.position++;
+        skipSpaces();
         int from = in.position;
         if (iso && skipContainerStream()) {
             event.set("stream", FieldType.STRING, in.text, from, "stdout".length());

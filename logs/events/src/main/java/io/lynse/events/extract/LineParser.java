@@ -33,6 +33,7 @@ public final class LineParser {
     private final TimestampParser timestamps;
     private final LineTimes lineTimes;
     private final FieldTimes fieldTimes;
+    private final AccessLogFields accessLog;
     private final LineHeader header = new LineHeader();
     private final @Nullable LogEvent[] innerEvents = new LogEvent[NESTING_MAX];
 
@@ -58,6 +59,7 @@ public final class LineParser {
         timestamps = new TimestampParser(clock);
         lineTimes = new LineTimes(timestamps, clock);
         fieldTimes = new FieldTimes(timestamps, clock);
+        accessLog = new AccessLogFields(timestamps);
     }
 
     /**
@@ -153,8 +155,7 @@ public final class LineParser {
         while (to > from && isBlank(text[to - 1])) to--;
         LogEvent object = trailingObject(text, from, to, depth);
         int end = object == null ? to : object.rawOffset();
-        KeyValueScanner.scan(text, from, end, event);
-        long time = timeOfText(event, text, header.skipPriority(text, from, end), end);
+        long time = readFieldsAndTime(event, text, from, end);
         int body = lineTimes.leadingShape() == Shape.ABSENT ? from : lineTimes.leadingEnd();
         if (KeyValueScanner.startsWithPair(text, body, end)) {
             BuiltInFields.assign(event);
@@ -177,9 +178,28 @@ public final class LineParser {
         return time;
     }
 
-    /** A timestamp before the first pair is the line's own. Otherwise a key names the time. */
-    private long timeOfText(LogEvent event, byte[] text, int from, int to) {
-        long time = lineTimes.find(text, from, to);
+    /** Extracts the columns of an access log, or else the pairs. Returns the time of the text. */
+    private long readFieldsAndTime(LogEvent event, byte[] text, int from, int to) {
+        int afterPriority = header.skipPriority(text, from, to);
+        long first = lineTimes.find(text, afterPriority, to);
+        int message = header.messageStart(lineTimes.leadingShape(), lineTimes.leadingEnd());
+        if (!accessLog.extract(text, message, to, event)) {
+            KeyValueScanner.scan(text, from, to, event);
+            return timeOfPairs(event, text, afterPriority, to, first);
+        }
+        KeyValueScanner.scan(text, from, message, event);
+        boolean isLeading = first != NONE && lineTimes.isLeading();
+        unreadable = false;
+        certain = isLeading ? lineTimes.hasZone() : accessLog.hasZone();
+        return isLeading ? first : accessLog.timeNanos();
+    }
+
+    /**
+     * A timestamp before the first pair is the line's own. Otherwise a key names the time.
+     *
+     * @param time the first timestamp of the text
+     */
+    private long timeOfPairs(LogEvent event, byte[] text, int from, int to, long time) {
         int start = lineTimes.start();
         boolean own =
                 time != NONE
@@ -307,15 +327,27 @@ public final class LineParser {
         return value.equals("stdout") || value.equals("stderr");
     }
 
-    /** Returns whether the text can have a pair or an object. */
+    /** Returns whether the text can have a pair, an object or the request of an access log. */
     private static boolean hasFieldMarks(byte[] text, int from, int to) {
+        for (int at = nextMark(text, from, to); at < to; at = nextMark(text, at + 1, to)) {
+            if (text[at] != '"' || (at - 2 >= from && text[at - 2] == ']')) return true;
+        }
+        return false;
+    }
+
+    /** Returns the position of the first equals sign, brace or quote, or at least {@code to}. */
+    private static int nextMark(byte[] text, int from, int to) {
         int at = from;
         for (; at < to && at <= text.length - Long.BYTES; at += Long.BYTES) {
             long word = ByteWords.get(text, at);
-            long marks = ByteWords.markEqual(word, '=') | ByteWords.markEqual(word, '{');
-            if (marks != 0) return at + ByteWords.firstMarked(marks) < to;
+            long marks =
+                    ByteWords.markEqual(word, '=')
+                            | ByteWords.markEqual(word, '{')
+                            | ByteWords.markEqual(word, '"');
+            if (marks != 0) return at + ByteWords.firstMarked(marks);
         }
-        return contains(text, at, to, '=') || contains(text, at, to, '{');
+        while (at < to && text[at] != '=' && text[at] != '{' && text[at] != '"') at++;
+        return at;
     }
 
     private static boolean hasSeveralWords(byte[] text, int from, int to) {

@@ -1,11 +1,14 @@
 package io.lynse.query.format;
 
+import io.lynse.events.extract.AccessLine;
+import io.lynse.events.extract.AccessLine.Column;
 import io.lynse.query.syntax.DecimalText;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The access log formats of Apache and NGINX. Text after the last field is ignored. */
 public enum AccessLogFormat implements LogFormat {
@@ -16,55 +19,33 @@ public enum AccessLogFormat implements LogFormat {
     /** The combined log format, with the placeholder {@code -} as the value of a string field. */
     COMBINED_WITH_DASHES;
 
-    private static final List<String> FIELDS =
-            List.of(
-                    "client_ip",
-                    "ident",
-                    "user",
-                    "timestamp",
-                    "request",
-                    "method",
-                    "uri",
-                    "protocol",
-                    "status",
-                    "bytes",
-                    "referer",
-                    "user_agent");
+    private static final List<Column> COLUMNS = List.of(Column.values());
 
-    private static final Pattern LINE =
-            Pattern.compile(
-                    "(\\S++) (\\S++) (\\S++) \\[([^]]*+)] "
-                            + Fields.QUOTED
-                            + " (\\d++|-) (\\d++|-)(?: "
-                            + Fields.QUOTED
-                            + " "
-                            + Fields.QUOTED
-                            + ")?+");
+    private List<Column> columns() {
+        return this == COMMON ? COLUMNS.subList(0, COLUMNS.indexOf(Column.REFERER)) : COLUMNS;
+    }
 
     @Override
     public List<String> fields() {
-        return this == COMMON ? FIELDS.subList(0, FIELDS.indexOf("referer")) : FIELDS;
+        return columns().stream().map(Column::field).toList();
     }
 
     @Override
     public void read(String text, BiConsumer<String, Object> fields) {
-        Matcher parts = LINE.matcher(text);
-        if (!parts.lookingAt()) return;
-        put(fields, "client_ip", parts.group(1));
-        put(fields, "ident", parts.group(2));
-        put(fields, "user", parts.group(3));
-        fields.accept("timestamp", parts.group(4));
-        fields.accept("request", parts.group(5));
-        Fields.putRequest(fields, parts.group(5));
-        if (DecimalText.parse(parts.group(6)) instanceof Long status)
-            fields.accept("status", status);
-        if (DecimalText.parse(parts.group(7)) instanceof Long bytes) fields.accept("bytes", bytes);
-        if (this == COMMON || parts.group(8) == null) return;
-        put(fields, "referer", parts.group(8));
-        put(fields, "user_agent", parts.group(9));
+        var line = new AccessLine();
+        if (!line.read(text.getBytes(StandardCharsets.UTF_8))) return;
+        for (Column column : columns()) {
+            Object value = line.has(column) ? value(column, line.text(column)) : null;
+            if (value != null) fields.accept(column.field(), value);
+        }
     }
 
-    private void put(BiConsumer<String, Object> fields, String name, String value) {
-        if (this == COMBINED_WITH_DASHES || !value.equals("-")) fields.accept(name, value);
+    private @Nullable Object value(Column column, String text) {
+        return switch (column) {
+            case STATUS, BYTES -> DecimalText.parse(text) instanceof Long number ? number : null;
+            case TIMESTAMP, REQUEST, METHOD, URI, PROTOCOL -> text;
+            case CLIENT_IP, IDENT, USER, REFERER, USER_AGENT ->
+                    this == COMBINED_WITH_DASHES || !text.equals("-") ? text : null;
+        };
     }
 }

@@ -9,9 +9,6 @@ import java.util.regex.Pattern;
 
 /** Converts the parts of a line to fields. */
 final class Fields {
-    /** Matches a string in double quotes, and captures its content with the escapes. */
-    static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"";
-
     private static final Pattern PLAIN_NUMBER =
             Pattern.compile("0(?:\\.\\d++)?+|-?+[1-9]\\d*+(?:\\.\\d++)?+|-0\\.\\d++");
 
