@@ -7,6 +7,8 @@ import static io.lynse.http.TestServer.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.airlift.compress.v3.zstd.ZstdOutputStream;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,11 +116,11 @@ class GzipIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"br", "deflate", "zstd", "gzip, gzip"})
+    @ValueSource(strings = {"br", "deflate", "xz", "gzip, gzip", "zstd, gzip"})
     void rejectsOtherEncodingsByName(String encoding) throws IOException {
         HttpResponse<byte[]> response = post("/add", encoding, gzip(ADD));
         assertThat(response.statusCode()).isEqualTo(415);
-        assertThat(response.headers().firstValue("accept-encoding")).hasValue("gzip");
+        assertThat(response.headers().firstValue("accept-encoding")).hasValue("gzip, zstd");
         assertThat(body(response).get("code").asString()).isEqualTo("unsupported_encoding");
         assertThat(body(response).get("error").asString()).contains(encoding);
     }
@@ -141,6 +143,20 @@ class GzipIT {
         }
         // A refused request returns its memory after its response has been sent.
         params(postWhenAdmitted("/add", atLimit));
+    }
+
+    @Test
+    void acceptsZstdOnJsonAndBinaryRoutes() throws IOException {
+        params(post("/add", "zstd", zstd(ADD.getBytes(StandardCharsets.UTF_8))));
+        params(post(ADD_BINARY, "zstd", zstd(ApiIT.floats(0, 1))));
+    }
+
+    private static byte[] zstd(byte[] plain) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new ZstdOutputStream(bytes)) {
+            out.write(plain);
+        }
+        return bytes.toByteArray();
     }
 
     @Test

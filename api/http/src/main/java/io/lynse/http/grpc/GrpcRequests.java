@@ -2,7 +2,7 @@ package io.lynse.http.grpc;
 
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.http.limit.GzipStream;
+import io.lynse.http.limit.ContentCoding;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
@@ -83,18 +83,22 @@ public final class GrpcRequests {
         if (prefix[0] == 0) return message;
 
         String encoding = request.getHeader("grpc-encoding");
-        if (!"gzip".equals(encoding)) {
+        ContentCoding coding = ContentCoding.named(encoding);
+        if (coding == null) {
             throw new HttpRejection(
                     501,
                     "unsupported_encoding",
                     "Unsupported grpc-encoding: "
                             + encoding
-                            + ". Send the message uncompressed or compressed with gzip.");
+                            + ". Send the message uncompressed or compressed with gzip or zstd.");
         }
-        try (var decompressed = new BoundedGzipStream(message, bytesMax, ParsePacer.of(request))) {
-            return BinaryRequest.readAll(decompressed, -1, memory);
-        } catch (ZipException | EOFException corrupt) {
-            throw invalid("the message is not valid gzip: " + corrupt.getMessage());
+        ParsePacer pacer = ParsePacer.of(request);
+        try (InputStream decoder = coding.open(new BufferStream(message, pacer), memory, pacer)) {
+            return BinaryRequest.readAll(new BoundedStream(decoder, bytesMax, pacer), -1, memory);
+        } catch (ZipException corrupt) {
+            throw invalid("the message is not valid " + coding + ": " + corrupt.getMessage());
+        } catch (EOFException truncated) {
+            throw invalid("the message is not valid " + coding + ": the data is truncated");
         } finally {
             memory.free(message);
         }
@@ -111,24 +115,28 @@ public final class GrpcRequests {
                 "The message is larger than the limit of " + bytesMax + " bytes.");
     }
 
-    private static final class BoundedGzipStream extends GzipStream {
+    private static final class BoundedStream extends InputStream {
+        private final InputStream decoder;
         private final long bytesMax;
         private final ParsePacer pacer;
         private long total;
 
-        BoundedGzipStream(ByteBuffer compressed, long bytesMax, ParsePacer pacer)
-                throws IOException {
-            super(new BufferStream(compressed, pacer));
+        BoundedStream(InputStream decoder, long bytesMax, ParsePacer pacer) {
+            this.decoder = decoder;
             this.pacer = pacer;
             this.bytesMax = bytesMax;
         }
 
         @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
         public int read(byte[] target, int offset, int length) throws IOException {
-            // At the end of a member, the superclass calls this method again for the same bytes.
-            long totalBefore = total;
-            int read = super.read(target, offset, Math.min(length, ParsePacer.STEP_BYTES));
-            total = totalBefore + Math.max(0, read);
+            int read = decoder.read(target, offset, Math.min(length, ParsePacer.STEP_BYTES));
+            total += Math.max(0, read);
             if (total > bytesMax) throw tooLarge(bytesMax);
             pacer.advance(Math.max(0, read));
             return read;

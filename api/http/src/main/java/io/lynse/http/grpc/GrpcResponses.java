@@ -64,7 +64,7 @@ public final class GrpcResponses {
     private static void start(HttpServletResponse response, Map<String, String> trailers) {
         response.setStatus(200);
         response.setContentType(GrpcRequests.CONTENT_TYPE);
-        response.setHeader("grpc-accept-encoding", "identity,gzip");
+        response.setHeader("grpc-accept-encoding", "identity,gzip,zstd");
         response.setTrailerFields(() -> trailers);
     }
 

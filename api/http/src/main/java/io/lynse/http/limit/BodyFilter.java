@@ -17,13 +17,15 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
  * Enforces the size limit of JSON and binary bodies (413). A body with a Content-Length is checked
- * before it is read. Gzip bodies are decompressed, and limits and budgets then apply to the
+ * before it is read. Compressed bodies are decompressed, and limits and budgets then apply to the
  * decompressed bytes.
  *
  * <p>The filter also gives every request a {@link RequestMemory} for its body and response, within
@@ -36,7 +38,8 @@ public final class BodyFilter implements Filter {
     /** A body up to this size arrives at once and needs no deadline. */
     private static final int SMALL_BODY_BYTES = 64 * 1024;
 
-    private static final String GZIP_NOTE = " (The limit applies to the decompressed body.)";
+    private static final String DECOMPRESSED_NOTE =
+            " (The limit applies to the decompressed body.)";
 
     private final long jsonMax;
     private final long binaryMax;
@@ -77,11 +80,11 @@ public final class BodyFilter implements Filter {
             return;
         }
         var httpResponse = (HttpServletResponse) response;
-        boolean gzip;
+        ContentCoding coding;
         try {
-            gzip = GzipRequest.isGzip(http);
+            coding = DecompressedRequest.codingOf(http);
         } catch (HttpRejection unsupported) {
-            httpResponse.setHeader("Accept-Encoding", "gzip");
+            httpResponse.setHeader("Accept-Encoding", "gzip, zstd");
             HttpErrors.write(http, httpResponse, unsupported);
             return;
         }
@@ -92,10 +95,10 @@ public final class BodyFilter implements Filter {
                         : !mayHaveBodyWithoutLength(http);
         try (RequestMemory memory = memoryFactory.get()) {
             request.setAttribute(MEMORY, memory);
-            if (small && !gzip) {
+            if (small && coding == null) {
                 chain.doFilter(request, response);
             } else {
-                filterBounded(http, httpResponse, gzip, chain);
+                filterBounded(http, httpResponse, coding, chain);
             }
         }
     }
@@ -108,11 +111,11 @@ public final class BodyFilter implements Filter {
     private void filterBounded(
             HttpServletRequest request,
             HttpServletResponse response,
-            boolean gzip,
+            @Nullable ContentCoding coding,
             FilterChain chain)
             throws IOException, ServletException {
         if (RouteMatch.of(request).has(Trait.STREAMED_BODY)) {
-            if (gzip) {
+            if (coding != null) {
                 String reason = "Content-Encoding: this route accepts no compressed body";
                 HttpErrors.write(request, response, new HttpRejection(415, "unsupported", reason));
             } else {
@@ -130,19 +133,19 @@ public final class BodyFilter implements Filter {
         Deadline deadline = Deadline.after(readTimeout);
         var received =
                 BodyBounds.wrap(request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
-        if (!gzip) {
+        if (coding == null) {
             chain.doFilter(received, response);
             return;
         }
-        // The compressed stream stays bounded too, because endless gzip input can decompress to
+        // The compressed stream stays bounded too, because endless input can decompress to
         // nothing.
-        try (var decompressed = new GzipRequest(received, memory(request))) {
+        try (var decompressed = new DecompressedRequest(received, coding, memory(request))) {
             chain.doFilter(
                     BodyBounds.wrap(
                             decompressed,
                             bytesMax,
                             deadline,
-                            bytes -> tooLarge(binary, bytes, GZIP_NOTE)),
+                            bytes -> tooLarge(binary, bytes, DECOMPRESSED_NOTE)),
                     response);
         }
     }

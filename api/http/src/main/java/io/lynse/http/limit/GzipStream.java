@@ -9,14 +9,14 @@ import java.util.zip.ZipException;
  * Decompresses gzip data from a client. The superclass skips an empty member by calling {@link
  * #read} recursively, so a long run of empty members would overflow the stack.
  */
-public class GzipStream extends GZIPInputStream {
+final class GzipStream extends GZIPInputStream {
     static final int BUFFER_BYTES = 16 * 1024;
 
     private static final int EMPTY_MEMBERS_MAX = 256;
 
     private int depth;
 
-    public GzipStream(InputStream compressed) throws IOException {
+    GzipStream(InputStream compressed) throws IOException {
         super(compressed, BUFFER_BYTES);
     }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -23,22 +24,20 @@ import java.util.Set;
 import java.util.zip.ZipException;
 
 /**
- * A request whose gzip body is decompressed while it is read. The decompressed length is unknown in
+ * A request whose body is decompressed while it is read. The decompressed length is unknown in
  * advance.
  */
-final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseable {
+final class DecompressedRequest extends HttpServletRequestWrapper implements AutoCloseable {
 
     private static final String HEADER = "Content-Encoding";
 
-    /** The input buffer, plus zlib's window and state. */
-    private static final int DECODER_BYTES = GzipStream.BUFFER_BYTES + 48 * 1024;
-
+    private final ContentCoding coding;
     private final RequestMemory memory;
-    private @Nullable GzipStream decoder;
+    private @Nullable InputStream decoder;
 
     /**
-     * The content codings that are recognized. All except gzip get a 415. Other values are ignored,
-     * because some clients send a character set such as {@code UTF-8} in this header.
+     * The content codings that are recognized. Those that are not supported get a 415. Other values
+     * are ignored, because some clients send a character set such as {@code UTF-8} in this header.
      */
     private static final Set<String> CONTENT_CODINGS =
             Set.of(
@@ -54,34 +53,38 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
                     "bzip2",
                     "xz");
 
-    GzipRequest(HttpServletRequest request, RequestMemory memory) {
+    DecompressedRequest(HttpServletRequest request, ContentCoding coding, RequestMemory memory) {
         super(request);
+        this.coding = coding;
         this.memory = memory;
     }
 
     /**
-     * Returns whether the body is compressed with gzip.
+     * Returns the compression of the body, or null if this class has nothing to decompress.
      *
      * @throws HttpRejection with status 415 if the body has another content coding
      */
-    static boolean isGzip(HttpServletRequest request) {
-        if (request.getHeader(HEADER) == null) return false;
+    static @Nullable ContentCoding codingOf(HttpServletRequest request) {
+        if (request.getHeader(HEADER) == null) return null;
         String header = String.join(", ", Collections.list(request.getHeaders(HEADER)));
         List<String> encodings =
                 List.of(header.toLowerCase(Locale.ROOT).split(",")).stream()
                         .map(String::strip)
                         .filter(CONTENT_CODINGS::contains)
                         .toList();
-        if (encodings.isEmpty()) return false;
-        if (encodings.equals(List.of("gzip")) || encodings.equals(List.of("x-gzip"))) return true;
-        if (encodings.equals(List.of("snappy")) && RouteMatch.of(request).has(Trait.SNAPPY_BODY))
-            return false;
+        if (encodings.isEmpty()) return null;
+        ContentCoding coding = ContentCoding.named(encodings.getFirst());
+        if (coding != null && encodings.size() == 1) return coding;
+        if (RouteMatch.of(request).has(Trait.SNAPPY_BODY)) {
+            if (encodings.equals(List.of("snappy"))) return null;
+            if (encodings.equals(List.of("deflate"))) return ContentCoding.DEFLATE;
+        }
         throw new HttpRejection(
                 415,
                 "unsupported_encoding",
                 "Unsupported Content-Encoding: "
                         + header
-                        + ". Send the body uncompressed or compressed with gzip.");
+                        + ". Send the body uncompressed or compressed with gzip or zstd.");
     }
 
     @Override
@@ -96,10 +99,8 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
 
     private int decompress(byte[] target, int offset, int length) throws IOException {
         try {
-            if (decoder == null) {
-                memory.countHeap(DECODER_BYTES);
-                decoder = new GzipStream(super.getInputStream());
-            }
+            if (decoder == null)
+                decoder = coding.open(super.getInputStream(), memory, ParsePacer.of(this));
             return decoder.read(target, offset, Math.min(length, ParsePacer.STEP_BYTES));
         } catch (ZipException corrupt) {
             throw invalid(String.valueOf(corrupt.getMessage()));
@@ -108,11 +109,12 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
         }
     }
 
-    private static LynseException invalid(String cause) {
+    private LynseException invalid(String cause) {
         return new LynseException(
                 LynseError.invalid(
                         HEADER,
-                        "Content-Encoding is gzip, but the body is not valid gzip: " + cause));
+                        "Content-Encoding is %1$s, but the body is not valid %1$s: %2$s"
+                                .formatted(coding, cause)));
     }
 
     @Override
@@ -145,7 +147,7 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
 
             @Override
             public void setReadListener(ReadListener listener) {
-                throw new IllegalStateException("a gzip body supports only blocking reads");
+                throw new IllegalStateException("a compressed body supports only blocking reads");
             }
         };
     }
