@@ -10,7 +10,8 @@ import java.io.InputStream;
  *
  * <p>A frame that starts with a count and a priority, such as {@code 52 <13>}, has that length. Any
  * other frame ends at NUL or LF. Senders do not escape the line breaks of a stack trace, so a frame
- * with a priority continues after LF unless another frame starts there or the sender pauses.
+ * with a priority continues after LF unless the sender pauses, or a priority, a count or a {@link
+ * BareHeader} starts another frame there.
  *
  * <p>The framing is detected for each frame. After a wrong count, the splitter therefore returns
  * the stray bytes as a frame, and continues at the next count.
@@ -34,9 +35,9 @@ final class FrameSplitter {
     private static final int PRIORITY_DIGITS_MAX = 3;
 
     /** Fits a count before the longest message, and the start of the next frame after it. */
-    private static final int FRAMING_BYTES = 32;
+    private static final int FRAMING_BYTES = 32 + BareHeader.BYTES_MAX;
 
-    private enum Match {
+    enum Match {
         YES,
         NO,
         INCOMPLETE
@@ -152,7 +153,9 @@ final class FrameSplitter {
                     : Match.NO;
         if (!hasPriority || (at + 1 == end && input == Input.PAUSED)) return Match.YES;
         Match priority = priorityAt(at + 1);
-        return priority != Match.NO ? priority : countAt(at + 1);
+        if (priority != Match.NO) return priority;
+        Match count = countAt(at + 1);
+        return count != Match.NO ? count : BareHeader.at(buffer, at + 1, end);
     }
 
     /** Ends a frame at its last line break, which loses nothing. A single line is truncated. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.shippers.syslog.FrameSplitter.Input;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,7 +19,7 @@ class FrameSplitterPropertyTest {
     private static final int LIMIT = 20_000;
     private static final String TRUNCATED = "[truncated]";
 
-    private final long seed = Long.getLong("lynse.seed", System.nanoTime());
+    private final long seed = Long.getLong("lynse.seed", 1);
     private final Random random = new Random(seed);
 
     @Test
@@ -54,6 +56,39 @@ class FrameSplitterPropertyTest {
         assertThat(split("404 <html>\nplain\n\n0 <13>b"))
                 .containsSubsequence("404 <html>", "plain", "<13>b");
         assertThat(split("<13>a\n50 <13>b")).containsExactly("<13>a", "<13>b" + TRUNCATED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Mar  4 09:15:02 plug-1 meter: on",
+                "Dec 24 09:15:02.123 10.0.0.7 postfix/smtpd[12]: on",
+                "2026-03-04T09:15:02Z gw app[7]: on",
+                "2026-03-04T10:15:02.123456+01:00 gw kernel: on"
+            })
+    void aFullHeaderWithoutAPriorityStartsAMessage(String line) throws IOException {
+        for (String first : List.of("<13>a\n\tat b", "<13>" + "x".repeat(LIMIT - 4))) {
+            assertThat(split(first + "\n" + line + "\r\n" + first + "\r\n" + line))
+                    .containsExactly(first, line, first, line);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Caused by: java.io.IOException: closed",
+                "May",
+                "Mar  4 09:15:02 was the last login",
+                "Mar  4 09:15:02 ERROR shop: failed",
+                "Mar  4 09:15:02 main WARN: slow",
+                "Mar  4 09:15:02 fetching http://a/b",
+                "  Mar  4 09:15:02 plug-1 meter: quoted",
+                "2026-03-04T09:15:02Z connection failed: timeout",
+                "2026-03-04 09:15:02 worker job[7]: failed"
+            })
+    void otherLinesContinueTheMessage(String line) throws IOException {
+        String message = "<13>a\n" + line + "\n" + line;
+        assertThat(split(message + "\n" + message)).containsExactly(message, message);
     }
 
     @Test

@@ -104,6 +104,24 @@ class SyslogListenersIT {
     }
 
     @Test
+    void aRelayCanMixMessagesWithAndWithoutAPriority() throws Exception {
+        String header = "Mar  4 09:15:02 plug-%d meter: on\n";
+        try (var socket = new Socket(LOOPBACK, TcpListener.open(ANY_PORT, null, resources))) {
+            send(
+                    socket,
+                    "<13>"
+                            + header.formatted(1)
+                            + header.formatted(2)
+                            + "<13>"
+                            + header.formatted(3));
+            await(() -> backend.events().size() >= 3);
+        }
+        assertThat(backend.events())
+                .extracting(event -> event.get("host"))
+                .containsExactlyInAnyOrder("plug-1", "plug-2", "plug-3");
+    }
+
+    @Test
     void limitsSpareOtherMessagesAndAStopStoresThem() throws Exception {
         int port = TcpListener.open(ANY_PORT, null, resources);
         try (var socket = new Socket(LOOPBACK, port)) {
