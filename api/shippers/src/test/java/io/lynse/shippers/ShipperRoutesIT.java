@@ -642,8 +642,15 @@ class ShipperRoutesIT {
     void reportsOtlpFailuresInTheEncodingOfTheRequest() throws IOException {
         String line = "x".repeat(IngestLimits.LINE_BYTES_MAX + 1);
         byte[] request = export(LogRecord.newBuilder().setBody(value().setStringValue(line)));
+        var refused = send("POST", OTLP, PROTOBUF, request);
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(Status.parseFrom(refused.body()).getCode()).isEqualTo(3);
+        byte[] mixed =
+                ByteString.copyFrom(request)
+                        .concat(ByteString.copyFrom(export(LogRecord.newBuilder())))
+                        .toByteArray();
         var partial =
-                ExportLogsServiceResponse.parseFrom(send("POST", OTLP, PROTOBUF, request).body());
+                ExportLogsServiceResponse.parseFrom(send("POST", OTLP, PROTOBUF, mixed).body());
         assertThat(partial.getPartialSuccess().getRejectedLogRecords()).isEqualTo(1);
         var truncated = send("POST", OTLP, PROTOBUF, Arrays.copyOf(request, 100));
         assertThat(truncated.statusCode()).isEqualTo(400);

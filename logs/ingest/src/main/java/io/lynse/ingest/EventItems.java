@@ -10,18 +10,35 @@ import io.lynse.events.model.LogEvent;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Set;
 
 /**
  * Reads items such as {@code {"event":"text","time":1700000000.5,"host":"h","fields":{"n":3}}},
  * which the JSON route and Splunk HEC share. Not thread-safe.
  */
 public final class EventItems {
+    /** Fluent Bit puts the time of a record into this member, before all other members. */
+    private static final String DATE = "date";
+
+    private static final Set<String> MEMBER_NAMES =
+            Set.of("event", "time", "fields", "index", "host", "source", "sourcetype", DATE);
+
     private final EventCollector request;
+    private final boolean acceptsRecords;
     private final EventOrigin defaults;
     private final @Nullable VerbatimEvents verbatim;
     private final LogEvent overrides = new LogEvent();
     private int count;
     private @Nullable Refusal firstRefusal;
+
+    /** The objects that a route accepts. */
+    public enum Form {
+        ITEMS,
+        /** An object that has no event, but has a member that items lack, is an event itself. */
+        ITEMS_OR_RECORDS,
+        /** See {@link VerbatimEvents}. */
+        VERBATIM
+    }
 
     /** A refused item, and its position in the body, counted from 0. */
     public record Refusal(int position, Cause cause) {}
@@ -42,15 +59,13 @@ public final class EventItems {
         @Nullable String host;
         @Nullable String source;
         @Nullable String sourceType;
+        @Nullable TextSlice leadingDate;
+        boolean hasOtherMembers;
     }
 
-    public EventItems(EventCollector request, EventOrigin defaults) {
-        this(request, defaults, false);
-    }
-
-    /** If {@code verbatim} is true, the items have the form of {@link VerbatimEvents}. */
-    public EventItems(EventCollector request, EventOrigin defaults, boolean verbatim) {
-        this.verbatim = verbatim ? new VerbatimEvents(request, defaults) : null;
+    public EventItems(EventCollector request, EventOrigin defaults, Form form) {
+        verbatim = form == Form.VERBATIM ? new VerbatimEvents(request, defaults) : null;
+        acceptsRecords = form == Form.ITEMS_OR_RECORDS;
         this.request = request;
         this.defaults = defaults;
     }
@@ -132,20 +147,24 @@ public final class EventItems {
             refuse(Cause.INVALID_DATA, "the item is not valid JSON: " + invalid.getMessage());
             return;
         }
-        if (item.event == null) {
+        boolean hasEvent = item.event != null && item.event.length() > 0;
+        if (acceptsRecords && item.hasOtherMembers && !hasEvent) {
+            addRecord(object);
+        } else if (item.event == null) {
             refuse(Cause.MISSING_EVENT, "event is missing");
         } else if (item.event.length() == 0) {
             refuse(Cause.BLANK_EVENT, "event is empty");
         } else if (item.event.length() > IngestLimits.LINE_BYTES_MAX) {
             refuse(Cause.INVALID_DATA, IngestLimits.LINE_TOO_LONG);
         } else {
-            add(item.event, item);
+            add(item.event, item, object);
         }
     }
 
     private static ItemMembers members(JsonCursor json) {
         var item = new ItemMembers();
-        for (json.beginObject(); json.nextMember(); ) {
+        json.beginObject();
+        for (boolean first = true; json.nextMember(); first = false) {
             String name = json.name();
             boolean absent = json.peek() == JsonCursor.Kind.NULL;
             json.readValue();
@@ -158,14 +177,25 @@ public final class EventItems {
                 case "host" -> item.host = json.text();
                 case "source" -> item.source = json.text();
                 case "sourcetype" -> item.sourceType = json.text();
-                default -> {}
+                default -> {
+                    item.hasOtherMembers = true;
+                    if (first && name.equals(DATE)) item.leadingDate = TextSlice.of(json);
+                }
             }
         }
         json.expectEnd();
         return item;
     }
 
-    private void add(TextSlice raw, ItemMembers item) {
+    private void addRecord(TextSlice object) {
+        if (object.length() > IngestLimits.LINE_BYTES_MAX) {
+            refuse(Cause.INVALID_DATA, IngestLimits.LINE_TOO_LONG);
+        } else {
+            request.add(request.parser().parse(request.start(object)), defaults);
+        }
+    }
+
+    private void add(TextSlice raw, ItemMembers item, TextSlice object) {
         EventOrigin origin;
         try {
             origin = defaults.with(item.index, item.host, item.source, item.sourceType);
@@ -175,6 +205,13 @@ public final class EventItems {
         }
         LogEvent event = request.start(raw);
         long time = request.parser().parse(event);
+        TextSlice date = item.leadingDate;
+        if (acceptsRecords && date != null) {
+            // The item is a record of Fluent Bit in which the application has a member "event".
+            addOtherMembers(event, object);
+            if (time == EpochTimes.NONE)
+                time = request.parser().parseTime(date.bytes(), date.offset(), date.length());
+        }
         TextSlice text = item.time;
         if (text != null && text.length() > 0) {
             long given = request.parser().parseTime(text.bytes(), text.offset(), text.length());
@@ -193,6 +230,16 @@ public final class EventItems {
             return;
         }
         request.add(time, origin);
+    }
+
+    private void addOtherMembers(LogEvent event, TextSlice object) {
+        overrides.reset(object.bytes(), object.offset(), object.length());
+        if (!FieldExtractor.json(object.bytes(), object.offset(), object.length(), overrides))
+            return;
+        overrides.removeIf(field -> MEMBER_NAMES.contains(field.name().split("\\.", 2)[0]));
+        LineParser.assignBuiltIns(overrides);
+        overrides.removeIf(field -> event.find(field.name()) != null);
+        FieldExtractor.putAll(event, overrides);
     }
 
     private boolean override(LogEvent event, TextSlice fields) {

@@ -130,6 +130,13 @@ class LogCommandsIT {
     }
 
     @Test
+    void ingestContinuesAfterABatchWhoseLinesAreAllRejected() {
+        server.on(INGEST, _ -> new Response(400, new byte[0], Map.of("X-Lynse-Refused", "2")));
+        assertThat(run("ingest", file, file)).isEqualTo(1);
+        assertThat(out.toString()).startsWith("0 events accepted, 4 failed");
+    }
+
+    @Test
     void ingestSendsNothingIfAFileIsMissing() {
         assertThat(run("ingest", file, file + ".missing")).isEqualTo(1);
         assertThat(server.requests()).isEmpty();

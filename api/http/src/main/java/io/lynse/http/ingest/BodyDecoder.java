@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /** Converts a text body to UTF-8 while it is read. */
 final class BodyDecoder {
@@ -26,13 +27,22 @@ final class BodyDecoder {
      * Returns the body as UTF-8, without a byte-order mark. The mark overrides the charset of the
      * content type. A UTF-8 body is passed through, and may therefore contain invalid sequences.
      *
-     * @throws HttpRejection with status 415 for an unknown charset or an undeclared gzip body
+     * @throws HttpRejection with status 415 for an unknown charset, MessagePack or an undeclared
+     *     compression
      */
     static InputStream toUtf8(InputStream body, @Nullable String contentType) throws IOException {
         var in = new PushbackInputStream(body, HEAD_BYTES);
         byte[] head = in.readNBytes(HEAD_BYTES);
-        if (HexFormat.of().formatHex(head).startsWith("1f8b08")) {
-            throw unsupported("The body is compressed. Send it with Content-Encoding: gzip.");
+        String hex = HexFormat.of().formatHex(head);
+        if (hex.startsWith("1f8b08") || hex.equals("28b52ffd")) {
+            String coding = hex.startsWith("1f") ? "gzip" : "zstd";
+            throw unsupported(
+                    "The body is compressed. Send it with Content-Encoding: " + coding + ".");
+        }
+        if (mediaType(contentType).endsWith("msgpack")) {
+            throw unsupported(
+                    "MessagePack is not supported. Send JSON. In Fluent Bit, set format"
+                            + " json_lines.");
         }
         Charset marked = Encodings.marked(head);
         int markBytes = marked == null ? 0 : Encodings.BOM.getBytes(marked).length;
@@ -41,6 +51,13 @@ final class BodyDecoder {
         return charset.equals(StandardCharsets.UTF_8) || charset.equals(StandardCharsets.US_ASCII)
                 ? in
                 : new TranscodingStream(new InputStreamReader(in, charset));
+    }
+
+    /** Returns a content type in lower case, without its parameters. */
+    static String mediaType(@Nullable String contentType) {
+        return contentType == null
+                ? ""
+                : contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
     private static Charset declaredCharset(@Nullable String contentType) {

@@ -9,6 +9,7 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.ingest.BodyScanner;
 import io.lynse.ingest.EventItems;
+import io.lynse.ingest.EventItems.Form;
 import io.lynse.ingest.EventOrigin;
 import io.lynse.ingest.IngestProtocol;
 
@@ -37,7 +38,7 @@ final class IngestController {
     void lines(HttpServletRequest http, HttpServletResponse response) throws IOException {
         EventOrigin origin = RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
         IngestRequest request = service.begin(http, IngestProtocol.RAW);
-        request.addLines(origin);
+        request.addLinesOrRecords(origin);
         commit(request, response);
     }
 
@@ -50,16 +51,29 @@ final class IngestController {
         boolean verbatim = new QueryParameters(http.getQueryString()).flag("verbatim", false);
         IngestRequest request = service.begin(http, IngestProtocol.JSON);
         try {
-            readArray(request.scanText(), new EventItems(request, origin, verbatim));
+            readItems(
+                    request.scanText(),
+                    new EventItems(
+                            request, origin, verbatim ? Form.VERBATIM : Form.ITEMS_OR_RECORDS));
         } catch (JsonSyntaxException invalid) {
             throw LogErrors.invalidJson(
-                    "The body must be an array such as [{\"event\":\"text\"}]. Item "
+                    "The body must be an array such as [{\"event\":\"text\"}], or consecutive"
+                            + " objects. Item "
                             + (request.accepted() + request.failed() + 1)
                             + ": "
                             + invalid.getMessage()
                             + ". Send lines to /api/v1/ingest/raw.");
         }
         commit(request, response);
+    }
+
+    private static void readItems(BodyScanner body, EventItems items) throws IOException {
+        if (body.peekToken() != '{') {
+            readArray(body, items);
+            return;
+        }
+        while (body.peekToken() == '{') items.readNext(body);
+        if (body.peekToken() >= 0) throw new JsonSyntaxException("expected '{'");
     }
 
     private static void readArray(BodyScanner body, EventItems items) throws IOException {
@@ -76,6 +90,7 @@ final class IngestController {
     private static void commit(IngestRequest request, HttpServletResponse response)
             throws IOException {
         request.commit();
+        request.requireAnyStored();
         var json = new JsonOut(128).raw("{\"data\":{\"accepted\":").number(request.accepted());
         json.raw(",\"failed\":").number(request.failed()).raw("}");
         String failure = request.firstFailure();

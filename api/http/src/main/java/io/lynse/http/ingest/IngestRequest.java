@@ -38,6 +38,7 @@ import java.util.UUID;
  * thread-safe.
  */
 public final class IngestRequest extends EventCollector {
+    private static final String REFUSED_HEADER = "X-Lynse-Refused";
     private static final String WITHOUT_TIMESTAMP_HEADER = "X-Lynse-Without-Timestamp";
 
     private final HttpServletRequest http;
@@ -123,6 +124,14 @@ public final class IngestRequest extends EventCollector {
         new LineEvents(this, origin, http).read(scanText(), response);
     }
 
+    /** Is like {@link #addLines}, but a line of a JSON body can have several records. */
+    void addLinesOrRecords(EventOrigin origin) throws IOException {
+        InputStream text = BodyDecoder.toUtf8(body, http.getContentType());
+        if (BodyDecoder.mediaType(http.getContentType()).equals("application/json"))
+            text = new RecordLines(text);
+        new LineEvents(this, origin, http).read(new BodyScanner(text, memory()), response);
+    }
+
     /**
      * Stores the events. When this returns, they are durable and visible to queries, except those
      * that a group has refused, which then count as failed.
@@ -135,6 +144,18 @@ public final class IngestRequest extends EventCollector {
         if (failure != null) throw new LynseException(failure);
         if (hadEvents && accepted() == 0)
             throw LogErrors.validation(String.valueOf(firstFailure()));
+    }
+
+    /**
+     * Refuses a committed request if it has events and all of them have failed. Many shippers read
+     * only the status.
+     */
+    public void requireAnyStored() {
+        if (accepted() > 0 || failed() == 0) return;
+        response.setIntHeader(REFUSED_HEADER, failed());
+        throw LogErrors.validation(
+                "Nothing was stored. Events refused: %d. First refused %s"
+                        .formatted(failed(), firstFailure()));
     }
 
     /**

@@ -14,6 +14,7 @@ Log ingest:
   routes:
     POST /api/v1/ingest:
       summary: Store events
+      description: An object that has no event, but other members, is stored whole. The objects can also follow each other without an array.
       headers: *origin
       query:
         timezone~: *timezone
@@ -22,7 +23,7 @@ Log ingest:
       json: *accepted
     POST /api/v1/ingest/raw:
       summary: Store one event per line
-      description: A continuation line, such as a line of a stack trace, takes the time and the host of its first line.
+      description: A continuation line, such as a line of a stack trace, takes the time and the host of its first line. In a JSON body, a line can be an array of objects, each of which is an event.
       headers:
         <<: *origin
         X-Multiline: *multiline

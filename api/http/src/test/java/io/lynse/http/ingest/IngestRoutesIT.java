@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -236,6 +237,20 @@ class IngestRoutesIT {
     }
 
     @Test
+    void chargesTheUsedPartOfAZstdWindow() {
+        String header = "28b52ffd0068";
+        String lastBlock = "0b000061";
+        byte[] small = HexFormat.of().parseHex(header + lastBlock);
+        byte[] large = HexFormat.of().parseHex(header + "02001020".repeat(64) + lastBlock);
+        try (var logs = new IngestFixture(Map.of("lynse.http.request-heap", "6MB"))) {
+            assertThat(logs.send("POST", RAW, small, "Content-Encoding", "zstd").statusCode())
+                    .isEqualTo(200);
+            assertThat(logs.send("POST", RAW, large, "Content-Encoding", "zstd").statusCode())
+                    .isEqualTo(413);
+        }
+    }
+
+    @Test
     void refusesAnInvalidIndexName() {
         assertRefused(LOGS.post(RAW, "a", "X-Index", "../a"), 400, "VALIDATION_ERROR");
     }
@@ -279,13 +294,14 @@ class IngestRoutesIT {
     @ValueSource(
             strings = {
                 "",
-                "{\"event\":\"a\"}",
+                "{\"event\":\"a\"} x",
+                "{\"event\":\"a\"}{\"event\"",
                 "[{\"event\":\"a\"},]",
                 "[{\"event\":\"a\"}",
                 "[{\"event\":\"a\"}] x",
                 "[{\"event\":\"a\"},\"b]"
             })
-    void refusesAnythingButOneCompleteArray(String json) {
+    void refusesAnythingButOneCompleteArrayOrCompleteObjects(String json) {
         assertRefused(LOGS.post(ITEMS, json), 400, "INVALID_JSON");
     }
 }

@@ -28,19 +28,21 @@ import java.util.Objects;
 final class BulkExchange {
     private static final String INVALID_ACTION = "action_request_validation_exception";
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final String SYSLOG_NG = "syslog-ng";
 
     /**
      * By default, these shippers cannot retry single items: they drop the failed items of a
      * response with status 200, or repeat all items.
      */
     private static final List<String> WHOLE_BATCH_AGENTS =
-            List.of("syslog-ng", "Fluent-Bit", "Vector/");
+            List.of(SYSLOG_NG, "Fluent-Bit", "Vector/");
 
     private final long startNanos = System.nanoTime();
     private final DocumentEvents documents;
     private final IngestRequest request;
     private final String defaultIndex;
     private final boolean retriesItems;
+    private final boolean readsOnlyStatus;
     private final BulkItems items;
 
     BulkExchange(IngestService ingest, HttpServletRequest http, @Nullable String pathIndex)
@@ -53,6 +55,7 @@ final class BulkExchange {
         retriesItems =
                 http.getHeader(IdempotencyKey.HEADER) == null
                         && WHOLE_BATCH_AGENTS.stream().noneMatch(agent::startsWith);
+        readsOnlyStatus = agent.startsWith(SYSLOG_NG);
         items = new BulkItems(request);
     }
 
@@ -73,6 +76,12 @@ final class BulkExchange {
                 new DocumentStatus(status, "unavailable_shards_exception", error.message())
                         .writeMembers(head);
             }
+        } else if (readsOnlyStatus && request.accepted() == 0 && request.failed() > 0) {
+            // After a 422, syslog-ng counts the batch as dropped. After a 400, it would repeat the
+            // batch forever.
+            response.setStatus(422);
+            new DocumentStatus(422, "validation_exception", request.firstFailure())
+                    .writeMembers(head);
         }
         long itemBytes = items.writeTo(OutputStream.nullOutputStream(), report);
         head.raw(",\"errors\":" + items.hasErrors() + ",\"items\":[");

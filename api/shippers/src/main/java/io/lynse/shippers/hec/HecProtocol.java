@@ -140,7 +140,7 @@ public final class HecProtocol implements ShipperProtocol {
 
     private void events(HttpServletRequest http, HttpServletResponse response) throws IOException {
         IngestRequest request = ingest.begin(http, IngestProtocol.HEC);
-        var items = new EventItems(request, origin(http));
+        var items = new EventItems(request, origin(http), EventItems.Form.ITEMS);
         BodyScanner body = request.scanText();
         if (body.peekToken() < 0) throw LogErrors.validation("the body has no events");
         try {

@@ -176,6 +176,7 @@ public final class OtlpGrpcPort
                     "The message is not an ExportLogsServiceRequest: " + invalid.getMessage());
         }
         request.commit();
+        request.requireAnyStored();
         GrpcResponses.send(out, OtlpProtocol.protobufResult(request));
     }
 

@@ -32,6 +32,9 @@ final class OtlpJsonReader {
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
     private static final Pattern SNAKE_CASE = Pattern.compile("_([a-z])");
 
+    /** The first unknown member outside the records, resources and scopes. */
+    private @Nullable String unknownMember;
+
     private OtlpJsonReader() {}
 
     private interface Handler<T> {
@@ -44,20 +47,29 @@ final class OtlpJsonReader {
         @Nullable TextSlice listBeforeHeader;
     }
 
-    static void read(byte[] body, OtlpEvents events) throws IOException {
+    /** Reads the request, and returns the name of an unknown member around the records, or null. */
+    static @Nullable String read(byte[] body, OtlpEvents events) throws IOException {
+        var reader = new OtlpJsonReader();
         var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
         json.forEachMember(
-                name -> {
-                    if (camelCase(name).equals("resourceLogs")) {
-                        json.forEachElement(() -> readResourceLogs(json, events));
+                member -> {
+                    String name = camelCase(member);
+                    if (name.equals("resourceLogs")) {
+                        json.forEachElement(() -> reader.readResourceLogs(json, events));
                     } else {
-                        json.nextValue();
+                        reader.skipMember(json, name);
                     }
                 });
         json.expectEnd();
+        return reader.unknownMember;
     }
 
-    private static void readResourceLogs(JsonOutline json, OtlpEvents events) throws IOException {
+    private void skipMember(JsonOutline json, String name) {
+        if (unknownMember == null && !name.equals("schemaUrl")) unknownMember = name;
+        json.nextValue();
+    }
+
+    private void readResourceLogs(JsonOutline json, OtlpEvents events) throws IOException {
         events.clearResource();
         readGroup(
                 json,
@@ -69,7 +81,7 @@ final class OtlpJsonReader {
                 list -> readScopeLogs(list, events));
     }
 
-    private static void readScopeLogs(JsonOutline json, OtlpEvents events) throws IOException {
+    private void readScopeLogs(JsonOutline json, OtlpEvents events) throws IOException {
         events.clearScope();
         readGroup(
                 json,
@@ -83,7 +95,7 @@ final class OtlpJsonReader {
     }
 
     /** Reads the header, if there is one, before the elements, whatever the order of members. */
-    private static void readGroup(
+    private void readGroup(
             JsonOutline json,
             String headerName,
             Handler<TextSlice> header,
@@ -98,7 +110,7 @@ final class OtlpJsonReader {
                         header.accept(json.nextValue());
                         group.hasHeader = true;
                     } else if (!name.equals(listName)) {
-                        json.nextValue();
+                        skipMember(json, name);
                     } else if (group.hasHeader) {
                         json.forEachElement(() -> element.accept(json));
                     } else if (group.listBeforeHeader == null) {

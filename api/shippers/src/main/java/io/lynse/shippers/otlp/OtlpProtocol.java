@@ -73,13 +73,18 @@ public final class OtlpProtocol implements ShipperProtocol {
             if (protobuf) {
                 OtlpProtobufReader.read(body, events);
             } else {
-                OtlpJsonReader.read(body, events);
+                String unknown = OtlpJsonReader.read(body, events);
+                // OTLP ignores unknown members, but here they may hold all the data.
+                if (unknown != null && request.accepted() + request.failed() == 0)
+                    throw new JsonSyntaxException(
+                            "it has no log records, but the unknown member " + unknown);
             }
         } catch (InvalidProtocolBufferException | JsonSyntaxException invalid) {
             throw LogErrors.validation(
                     "The body is not an ExportLogsServiceRequest: " + invalid.getMessage());
         }
         request.commit();
+        request.requireAnyStored();
         if (protobuf) {
             sendProtobuf(response, 200, protobufResult(request).toByteArray());
         } else {

@@ -3,7 +3,11 @@ package io.lynse.tests.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.airlift.compress.v3.zstd.ZstdOutputStream;
 import io.grpc.CallOptions;
+import io.grpc.Codec;
+import io.grpc.Compressor;
+import io.grpc.CompressorRegistry;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
@@ -21,9 +25,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -75,11 +81,27 @@ class OtlpGrpcPortIT {
                 Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
                 "Bearer " + key);
         headers.put(Metadata.Key.of("x-index", Metadata.ASCII_STRING_MARSHALLER), "otel");
+        var compressors = CompressorRegistry.newEmptyInstance();
+        compressors.register(new Codec.Gzip());
+        compressors.register(new Zstd());
         return new QdrantChannel(
                 Grpc.newChannelBuilderForAddress(
                                 LOOPBACK, ports.get(1), InsecureChannelCredentials.create())
+                        .compressorRegistry(compressors)
                         .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .build());
+    }
+
+    private static final class Zstd implements Compressor {
+        @Override
+        public String getMessageEncoding() {
+            return "zstd";
+        }
+
+        @Override
+        public OutputStream compress(OutputStream out) throws IOException {
+            return new ZstdOutputStream(out);
+        }
     }
 
     private static byte[] records(String... bodies) {
@@ -90,14 +112,15 @@ class OtlpGrpcPortIT {
         return request.build().toByteArray();
     }
 
-    @Test
-    void aCompressedCallStoresItsValidRecords() throws IOException {
-        byte[] request = records("first", "x".repeat((1 << 20) + 1), "last");
+    @ParameterizedTest
+    @ValueSource(strings = {"gzip", "zstd"})
+    void aCompressedCallStoresItsValidRecords(String coding) throws IOException {
+        byte[] request = records("first" + coding, "x".repeat((1 << 20) + 1), "last" + coding);
 
         var response =
                 ExportLogsServiceResponse.parseFrom(
                         writer.call(
-                                EXPORT, "", request, CallOptions.DEFAULT.withCompression("gzip")));
+                                EXPORT, "", request, CallOptions.DEFAULT.withCompression(coding)));
 
         assertThat(response.getPartialSuccess().getRejectedLogRecords()).isEqualTo(1);
         var query =
@@ -106,7 +129,9 @@ class OtlpGrpcPortIT {
                         .openConnection();
         query.setRequestProperty("Authorization", "Bearer " + READ);
         try (InputStream events = query.getInputStream()) {
-            assertThat(events).asString(StandardCharsets.UTF_8).contains("\"first\"", "\"last\"");
+            assertThat(events)
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("\"first" + coding + "\"", "\"last" + coding + "\"");
         }
     }
 
@@ -130,14 +155,21 @@ class OtlpGrpcPortIT {
     }
 
     @Test
-    void invalidAndOversizedMessagesAreRefused() {
+    void aCallWhoseRecordsAreAllRefusedFails() {
+        assertThat(writer.status(EXPORT, "", records("x".repeat((1 << 20) + 1))))
+                .isEqualTo(Code.INVALID_ARGUMENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gzip", "zstd"})
+    void invalidAndOversizedMessagesAreRefused(String coding) {
         assertThat(writer.status(EXPORT, "", new byte[] {10, 5})).isEqualTo(Code.INVALID_ARGUMENT);
         assertThat(
                         writer.status(
                                 EXPORT,
                                 "",
                                 new byte[3 << 20],
-                                CallOptions.DEFAULT.withCompression("gzip")))
+                                CallOptions.DEFAULT.withCompression(coding)))
                 .isEqualTo(Code.RESOURCE_EXHAUSTED);
     }
 

@@ -118,11 +118,20 @@ public final class LogsClient implements AutoCloseable {
                         .POST(BodyPublishers.ofByteArray(batch));
         headers.forEach(request::header);
         try {
-            HttpResponse<InputStream> response = send(request.build());
-            JsonNode json = envelope(response);
+            HttpResponse<InputStream> response = sendUnchecked(request.build());
+            long accepted = 0;
+            // If every event is invalid, the status is 400. Later batches can still be valid.
+            long failed = response.headers().firstValueAsLong("X-Lynse-Refused").orElse(0);
+            if (failed > 0 && response.statusCode() == 400) {
+                response.body().close();
+            } else {
+                JsonNode json = envelope(requireSuccess(response));
+                accepted = json.at("/data/accepted").asLong(0);
+                failed = json.at("/data/failed").asLong(0);
+            }
             return new IngestResult(
-                    json.at("/data/accepted").asLong(0),
-                    json.at("/data/failed").asLong(0),
+                    accepted,
+                    failed,
                     response.headers().firstValueAsLong("X-Lynse-Without-Timestamp"),
                     response.headers().firstValue(LINE_CONTEXT_HEADER).orElse(null));
         } catch (IOException failure) {
@@ -262,18 +271,25 @@ public final class LogsClient implements AutoCloseable {
     }
 
     private HttpResponse<InputStream> send(HttpRequest request) throws IOException {
-        HttpResponse<InputStream> response;
+        return requireSuccess(sendUnchecked(request));
+    }
+
+    private HttpResponse<InputStream> sendUnchecked(HttpRequest request) throws IOException {
         try {
-            response = http.send(request, BodyHandlers.ofInputStream());
+            return http.send(request, BodyHandlers.ofInputStream());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
         }
+    }
+
+    private static HttpResponse<InputStream> requireSuccess(HttpResponse<InputStream> response)
+            throws IOException {
         if (response.statusCode() / 100 == 2) return response;
         String seconds = response.headers().firstValue("Retry-After").orElse("");
         try (InputStream body = response.body()) {
             throw LogRequestException.ofResponse(
-                    request.uri(),
+                    response.uri(),
                     response.statusCode(),
                     Duration.ofSeconds(seconds.matches("[0-9]{1,6}") ? Long.parseLong(seconds) : 0),
                     new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8));
