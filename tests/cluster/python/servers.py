@@ -99,7 +99,7 @@ def quick_local_cluster(folder: Path) -> list[Server]:
     return servers
 
 
-def equal_nodes(folder: Path, qdrant: bool = False) -> list[Server]:
+def equal_nodes(folder: Path, qdrant: bool = False, extra_flags: tuple[str, ...] = ()) -> list[Server]:
     """Starts three equal nodes with four shard groups."""
     free = free_ports(9)
     ports, spare = free[:3], free[3:]
@@ -117,7 +117,7 @@ def equal_nodes(folder: Path, qdrant: bool = False) -> list[Server]:
             "  groups: 4\n"
         )
         flags = qdrant_flags(spare) if qdrant else []
-        nodes.append(Server(name, folder, "server", "--config", f"./{name}.yaml", "--host", "127.0.0.1", "--port", str(port), *flags))
+        nodes.append(Server(name, folder, "server", "--config", f"./{name}.yaml", "--host", "127.0.0.1", "--port", str(port), *flags, *extra_flags))
     return nodes
 
 
