@@ -44,6 +44,7 @@ jobs:
       matrix:
         areas:
           - simulation crashes
+          - seeds
           - e2e
           - python-client documents qdrant shippers openapi large-bodies
           - long large-demo

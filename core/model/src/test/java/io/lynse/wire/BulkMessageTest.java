@@ -131,7 +131,7 @@ class BulkMessageTest {
                         .setVectors(ByteString.copyFrom(bytes(40)))
                         .build()
                         .toByteArray();
-        long seed = System.nanoTime();
+        long seed = Long.getLong("lynse.seed", 1);
         var random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             byte[] broken = java.util.Arrays.copyOf(good, random.nextInt(good.length + 1));

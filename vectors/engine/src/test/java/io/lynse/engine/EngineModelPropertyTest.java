@@ -97,10 +97,8 @@ class EngineModelPropertyTest {
     private int comparisonsDuringFlush;
 
     static LongStream seeds() {
-        Long given = Long.getLong("lynse.seed");
-        return given != null
-                ? LongStream.of(given)
-                : LongStream.rangeClosed(1, Integer.getInteger("lynse.engine.seeds", 4));
+        long first = Long.getLong("lynse.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("lynse.engine.seeds", 4));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -102,8 +102,8 @@ class LiveCopyPropertyTest {
     private int names;
 
     static LongStream seeds() {
-        Long given = Long.getLong("lynse.seed");
-        return given != null ? LongStream.of(given) : LongStream.rangeClosed(1, 3);
+        long first = Long.getLong("lynse.seed", 1);
+        return LongStream.range(first, first + 3);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -87,8 +87,8 @@ class MultivectorPropertyIT {
     }
 
     static LongStream seeds() {
-        Long given = Long.getLong("lynse.seed");
-        return given != null ? LongStream.of(given) : LongStream.rangeClosed(1, 2);
+        long first = Long.getLong("lynse.seed", 1);
+        return LongStream.range(first, first + 2);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -119,12 +119,10 @@ class OldViewsPropertyTest {
     private long lsn;
 
     static LongStream seeds() {
-        Long given = Long.getLong("lynse.seed");
         // Seeds 3 to 7 are the smallest range that covers every combination of element type,
         // dimension and memory budget in seeds 1 to 8.
-        return given != null
-                ? LongStream.of(given)
-                : LongStream.range(3, 3 + Integer.getInteger("lynse.engine.seeds", 5));
+        long first = Long.getLong("lynse.seed", 3);
+        return LongStream.range(first, first + Integer.getInteger("lynse.engine.seeds", 5));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -16,7 +16,7 @@ import java.util.Random;
 
 /**
  * Checks that every number, especially near rounding boundaries, is parsed bit for bit like {@link
- * Float#parseFloat}. The seed is {@value #SEED} unless {@code -Dseed=} is set.
+ * Float#parseFloat}. The seed is {@value #SEED} unless {@code -Dlynse.seed=} is set.
  */
 class FloatReaderPropertyTest {
 
@@ -26,7 +26,7 @@ class FloatReaderPropertyTest {
 
     @Test
     void readsEveryNumberAsTheJdkDoes() {
-        long seed = Long.getLong("seed", SEED);
+        long seed = Long.getLong("lynse.seed", SEED);
         var random = new Random(seed);
         for (int read = 0; read < NUMBERS; read += PER_ARRAY) {
             String[] texts = new String[PER_ARRAY];

@@ -21,7 +21,8 @@ class LogPowerCutPropertyTest {
     private static final int STEPS = 400;
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("lynse.test.seeds", 75));
+        long first = Long.getLong("lynse.seed", 0);
+        return LongStream.range(first, first + Long.getLong("lynse.test.seeds", 75));
     }
 
     @ParameterizedTest(name = "seed {0}")

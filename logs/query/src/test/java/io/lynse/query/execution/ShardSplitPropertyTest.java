@@ -73,7 +73,7 @@ class ShardSplitPropertyTest {
 
     @Test
     void anySplitGivesTheResultOfTheNaiveEvaluator() {
-        long first = Long.getLong("lynse.seed", new Random().nextInt());
+        long first = Long.getLong("lynse.seed", 1);
         int seeds = Integer.getInteger("lynse.seeds", 10);
         System.out.println("ShardSplitPropertyTest: -Dlynse.seed=" + first);
         int compared = 0;

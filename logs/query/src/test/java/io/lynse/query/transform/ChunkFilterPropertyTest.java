@@ -23,11 +23,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Compares the filter with row-by-row evaluation. Repeat a run with {@code -Dseed=N}. */
+/** Compares the filter with row-by-row evaluation. Repeat a run with {@code -Dlynse.seed=N}. */
 class ChunkFilterPropertyTest {
     private static final int ROWS = 70;
 
-    private final long seed = Long.getLong("seed", new Random().nextLong());
+    private final long seed = Long.getLong("lynse.seed", 1);
     private final Random random = new Random(seed);
 
     @Test

@@ -95,7 +95,7 @@ class CsvRoundTripPropertyTest {
 
     @Test
     void anImportReadsTheExportedValuesAndNoCellIsAFormula() throws IOException {
-        long seed = Long.getLong("lynse.seed", new Random().nextLong());
+        long seed = Long.getLong("lynse.seed", 1);
         System.out.println("seed " + seed);
         var random = new Random(seed);
         for (int round = 0; round < Integer.getInteger("lynse.seeds", 150); round++) {

@@ -49,10 +49,8 @@ class PowerCutIT {
     @TempDir Path temporary;
 
     static LongStream seeds() {
-        Long fixedSeed = Long.getLong("lynse.seed");
-        return fixedSeed != null
-                ? LongStream.of(fixedSeed)
-                : LongStream.rangeClosed(1, Integer.getInteger("lynse.test.seeds", 4));
+        long first = Long.getLong("lynse.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("lynse.test.seeds", 4));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -107,10 +107,8 @@ class FieldIndexPropertyTest {
     private Random random = new Random(0);
 
     static LongStream seeds() {
-        Long given = Long.getLong("lynse.seed");
-        return given != null
-                ? LongStream.of(given)
-                : LongStream.range(0, Integer.getInteger("lynse.engine.seeds", 2));
+        long first = Long.getLong("lynse.seed", 0);
+        return LongStream.range(first, first + Integer.getInteger("lynse.engine.seeds", 2));
     }
 
     @ParameterizedTest(name = "seed {0}")

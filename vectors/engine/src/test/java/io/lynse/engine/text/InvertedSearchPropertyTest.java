@@ -98,8 +98,8 @@ class InvertedSearchPropertyTest {
     private long lsn;
 
     static LongStream seeds() {
-        Long given = Long.getLong("lynse.seed");
-        return given != null ? LongStream.of(given) : LongStream.rangeClosed(1, seedCount());
+        long first = Long.getLong("lynse.seed", 1);
+        return LongStream.range(first, first + seedCount());
     }
 
     private static int seedCount() {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the scanner returns the same rows and bit-identical scores as {@link BruteForce}, for
- * every data shape in float32 and float16. {@code -Dkernels.seed=N} sets the seed, and {@code
+ * every data shape in float32 and float16. {@code -Dlynse.seed=N} sets the seed, and {@code
  * -Dlynse.engine.seeds=N} (default 3) sets the number of seeds per shape.
  */
 class FlatScannerPropertyTest {
@@ -32,7 +32,7 @@ class FlatScannerPropertyTest {
         1, 2, 3, 4, 5, 7, 8, 13, 16, 31, 33, 64, 100, 127, 129, 255, 384, 513, 1030
     };
     // This seed and its successors cover all dimensions.
-    private static final long SEED = Long.getLong("kernels.seed", 20251441L);
+    private static final long SEED = Long.getLong("lynse.seed", 20251441L);
     private static final int SEEDS = Integer.getInteger("lynse.engine.seeds", 3);
     private static final List<Metric> METRICS = List.of(Metric.IP, Metric.L2, Metric.COSINE);
 

@@ -16,7 +16,7 @@ import java.util.Random;
  */
 class ScoreBoundPropertyTest {
 
-    private static final long SEED = Long.getLong("kernels.seed", 20251125L);
+    private static final long SEED = Long.getLong("lynse.seed", 20251125L);
     private static final Metric[] METRICS = {Metric.IP, Metric.L2, Metric.COSINE};
 
     @ParameterizedTest(name = "{0}")
