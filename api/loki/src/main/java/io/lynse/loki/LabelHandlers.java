@@ -11,6 +11,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.query.logql.LogQl;
+import io.lynse.query.logql.browse.LabelDetection;
 import io.lynse.query.logql.label.StoredLabel;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -23,12 +24,9 @@ import org.springframework.web.bind.annotation.RestController;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Lists the labels, label values and label sets of the entries in a time range. */
@@ -112,20 +110,16 @@ final class LabelHandlers {
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
     void detectedLabels(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        var valuesByName = new TreeMap<String, Set<String>>();
-        for (Map<String, Object> row : distinct(request, selector(request), LogQl.STREAM)) {
-            LokiQueries.streamOf(request, row)
-                    .forEach(
-                            (name, value) ->
-                                    valuesByName
-                                            .computeIfAbsent(name, _ -> new HashSet<>())
-                                            .add(value));
-        }
+        var detection = new LabelDetection();
+        for (Map<String, Object> row : distinct(request, selector(request), LogQl.STREAM))
+            detection.add(LokiQueries.streamOf(request, row));
         var labels = new ArrayList<Object>();
-        valuesByName.forEach(
-                (name, values) ->
-                        labels.add(
-                                LokiResponses.object("label", name, "cardinality", values.size())));
+        detection
+                .cardinalities()
+                .forEach(
+                        (name, count) ->
+                                labels.add(
+                                        LokiResponses.object("label", name, "cardinality", count)));
         LokiResponses.send(response, Map.of("detectedLabels", labels));
     }
 

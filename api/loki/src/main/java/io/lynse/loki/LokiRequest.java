@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  */
 final class LokiRequest {
     static final String ALL_STREAMS = "{}";
+    static final int LIMIT_MAX = 5_000;
 
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final int FORM_BYTES_MAX = 512 << 10;
-    private static final int LIMIT_MAX = 5_000;
     private static final int STEPS_MAX = 11_000;
     private static final int DEFAULT_STEPS = 250;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -52,13 +52,14 @@ final class LokiRequest {
     private final QueryParameters parameters;
     private final RequestMemory memory;
     private final long nowNanos;
+    private final QueryStatistics statistics = new QueryStatistics();
 
     LokiRequest(String encoded, RequestMemory memory, Instant now) {
         this.encoded = encoded;
         this.memory = memory;
         parameters = new QueryParameters(encoded);
         nowNanos = TimeSyntax.nanosOf(now);
-        for (String name : List.of("interval", "shards", "regexp")) {
+        for (String name : List.of("shards", "regexp")) {
             if (!text(name, "0").equals("0"))
                 throw LogErrors.validation(
                         "the parameter " + name + " is not supported; remove it");
@@ -102,6 +103,10 @@ final class LokiRequest {
 
     RequestMemory memory() {
         return memory;
+    }
+
+    QueryStatistics statistics() {
+        return statistics;
     }
 
     String text(String name, String defaultValue) {
@@ -174,6 +179,33 @@ final class LokiRequest {
                     text,
                     "at most " + STEPS_MAX + " steps from start to end; increase the step");
         return stepNanos;
+    }
+
+    /**
+     * Returns the range of a metric query. As in Loki, the start is rounded down and the end is
+     * rounded up to a multiple of the step. The last point therefore covers the newest entries. The
+     * range stays as it is if rounding would exceed the limit of steps.
+     */
+    Range alignedRange() {
+        Range range = range();
+        long stepNanos = stepNanos();
+        try {
+            var aligned =
+                    new Range(
+                            Math.multiplyExact(
+                                    Math.floorDiv(range.startNanos(), stepNanos), stepNanos),
+                            Math.multiplyExact(
+                                    Math.ceilDiv(range.endNanos(), stepNanos), stepNanos));
+            return aligned.lengthNanos() / stepNanos > STEPS_MAX ? range : aligned;
+        } catch (ArithmeticException overflow) {
+            throw invalid("step", text("step", ""), "steps within the years 1678 to 2261");
+        }
+    }
+
+    /** Returns the least time between two returned entries, or 0. */
+    long intervalNanos() {
+        String text = text("interval", "0");
+        return text.matches("0+(\\.0*)?s?") ? 0 : TimeSyntax.parseDuration("interval", text);
     }
 
     /** Returns the step, rounded up to whole seconds. */

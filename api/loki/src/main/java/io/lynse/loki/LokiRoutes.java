@@ -23,6 +23,7 @@ import java.util.List;
     VolumeHandlers.class,
     FieldHandlers.class,
     PatternHandler.class,
+    ServerHandlers.class,
     TailHandler.class
 })
 public class LokiRoutes {

@@ -10,6 +10,9 @@ import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.logql.label.DetectedLevel;
+import io.lynse.query.pattern.FilterPattern;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -20,16 +23,19 @@ import org.springframework.web.bind.annotation.RestController;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Serves the result of the native {@code patterns} command as Loki's patterns. */
 @RestController
 final class PatternHandler {
     private static final int PATTERNS_MAX = 300;
+    private static final String LEVEL = DetectedLevel.LABEL;
+
+    /** How release 0.3.0 refuses the options {@code logql} and {@code by} during an upgrade. */
+    private static final String OLDER_SHARD = "the request uses log query protocol";
 
     private final LokiQueries queries;
 
@@ -45,37 +51,64 @@ final class PatternHandler {
             traits = {Trait.SCOPED, Trait.COUNTS_AS_LOG_QUERY})
     void patterns(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
+        var patterns = new ArrayList<Object>();
+        for (Map<String, Object> row : rows(request)) {
+            Map<String, Object> pattern =
+                    LokiResponses.object(
+                            "pattern",
+                            String.valueOf(row.get("pattern")),
+                            "level",
+                            row.getOrDefault(LEVEL, ""));
+            pattern.put("samples", samples(row));
+            patterns.add(pattern);
+        }
+        LokiResponses.sendData(response, patterns);
+    }
+
+    private List<Map<String, Object>> rows(LokiRequest request) {
         QueryBuilder command =
                 QueryBuilder.command(
                         "patterns max_templates=? span=?",
                         QueryArgument.number(PATTERNS_MAX),
                         QueryArgument.seconds(request.stepSeconds()));
-        var samplesByPattern = new LinkedHashMap<String, SortedMap<Long, Long>>();
-        for (Map<String, Object> row :
-                queries.aggregate(request, request.range(), request.query(), List.of(), command)) {
-            String pattern =
-                    FilterPattern.of(
-                            String.valueOf(row.get("pattern")), String.valueOf(row.get("example")));
-            SortedMap<Long, Long> samples =
-                    samplesByPattern.computeIfAbsent(pattern, _ -> new TreeMap<>());
-            var times = (List<?>) requireNonNull(row.get("times"));
-            var counts = (List<?>) requireNonNull(row.get("counts"));
-            for (int i = 0; i < times.size(); i++)
-                samples.merge(
-                        ((Instant) times.get(i)).getEpochSecond(), (Long) counts.get(i), Long::sum);
+        try {
+            return queries.aggregate(
+                    request,
+                    request.range(),
+                    request.query(),
+                    List.of(LEVEL),
+                    command.clause("logql=true by=?", QueryArgument.field(LEVEL)));
+        } catch (QueryException failure) {
+            if (!String.valueOf(failure.getMessage()).contains(OLDER_SHARD)) throw failure;
+            return queries
+                    .aggregate(request, request.range(), request.query(), List.of(), command)
+                    .stream()
+                    .map(PatternHandler::withFilterOfExample)
+                    .toList();
         }
-        var patterns = new ArrayList<Object>();
-        samplesByPattern.forEach(
-                (pattern, samples) ->
-                        patterns.add(
-                                LokiResponses.object(
-                                        "pattern", pattern, "samples", pairs(samples))));
-        LokiResponses.sendData(response, patterns);
     }
 
-    private static List<List<Long>> pairs(SortedMap<Long, Long> samples) {
-        return samples.entrySet().stream()
-                .map(sample -> List.of(sample.getKey(), sample.getValue()))
+    /** The filter matches the example, but can miss other lines of the pattern. */
+    private static Map<String, Object> withFilterOfExample(Map<String, Object> row) {
+        var changed = new HashMap<>(row);
+        changed.put(
+                "pattern",
+                FilterPattern.of(
+                                String.valueOf(row.get("pattern")),
+                                String.valueOf(row.get("example")))
+                        .text());
+        return changed;
+    }
+
+    private static List<List<Long>> samples(Map<String, Object> row) {
+        var times = (List<?>) requireNonNull(row.get("times"));
+        var counts = (List<?>) requireNonNull(row.get("counts"));
+        return IntStream.range(0, times.size())
+                .mapToObj(
+                        i ->
+                                List.of(
+                                        ((Instant) times.get(i)).getEpochSecond(),
+                                        (Long) counts.get(i)))
                 .toList();
     }
 }

@@ -7,14 +7,14 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.ProductVersion;
+import io.lynse.query.api.QueryException;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
+import io.lynse.query.logql.browse.QueryFormatter;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -22,12 +22,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Serves log queries, metric queries and the version. */
+/** Runs and formats log queries and metric queries. */
 @RestController
 final class QueryHandlers {
-    /** Clients select features by Loki's version. */
-    private static final String LOKI_VERSION = "3.0.0";
-
     private final LokiQueries queries;
 
     QueryHandlers(LokiQueries queries) {
@@ -55,7 +52,7 @@ final class QueryHandlers {
                                     LokiResponses.point(
                                             queries.instant(request).series().getFirst(), 0));
                 };
-        LokiResponses.sendData(response, data);
+        sendResult(request, data, response);
     }
 
     @RequestMapping(
@@ -71,7 +68,7 @@ final class QueryHandlers {
                     case LOG -> EntryEncoding.of(http).result(entries(request));
                     case VECTOR, SCALAR -> LokiResponses.matrix(queries.range(request).series());
                 };
-        LokiResponses.sendData(response, data);
+        sendResult(request, data, response);
     }
 
     private List<LogEntry> entries(LokiRequest request) {
@@ -83,14 +80,32 @@ final class QueryHandlers {
                 forward ? LogQl.Direction.FORWARD : LogQl.Direction.BACKWARD);
     }
 
-    @GetMapping("/loki/api/v1/status/buildinfo")
+    private static void sendResult(
+            LokiRequest request, Map<String, Object> data, HttpServletResponse response)
+            throws IOException {
+        data.put("stats", request.statistics().describe());
+        LokiResponses.sendData(response, data);
+    }
+
+    /** Unlike the other routes, this one reports an invalid query in JSON. */
+    @RequestMapping(
+            path = "/loki/api/v1/format_query",
+            method = {GET, POST})
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
-    void buildInfo(HttpServletResponse response) throws IOException {
-        Map<String, Object> info =
-                LokiResponses.object(
-                        "version", LOKI_VERSION, "revision", "lynse-" + ProductVersion.number());
-        for (String name : List.of("branch", "buildDate", "buildUser", "goVersion"))
-            info.put(name, "");
-        LokiResponses.send(response, info);
+    void format(HttpServletRequest http, HttpServletResponse response) throws IOException {
+        String query = LokiRequest.of(http).text("query", "");
+        try {
+            LokiResponses.sendData(response, QueryFormatter.format(query));
+        } catch (QueryException failure) {
+            if (!failure.isCausedByText()) throw failure;
+            response.setStatus(HttpServletResponse.SC_BAD_REQUEST);
+            LokiResponses.send(
+                    response,
+                    LokiResponses.object(
+                            "status",
+                            "invalid-query",
+                            "error",
+                            String.valueOf(failure.getMessage())));
+        }
     }
 }

@@ -30,9 +30,7 @@ final class UnsupportedRoutes implements Filter {
     private static final Map<String, String> ALTERNATIVES =
             Map.of(
                     "rules", "Use Grafana-managed alert rules, or Lynse's alert rules.",
-                    "delete", "Use the delete command of POST /api/v1/query.",
-                    "format_query", "Run the query without formatting it.",
-                    "drilldown-limits", "See the limits in the Loki API reference.");
+                    "delete", "Use the delete command of POST /api/v1/query.");
 
     /** No dot can match, so a path cannot use this route's access to reach another route. */
     private static final Pattern PATH =

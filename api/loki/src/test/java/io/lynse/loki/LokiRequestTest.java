@@ -60,6 +60,24 @@ class LokiRequestTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "start=25&end=48&step=20, 20, 60",
+        "start=20&end=40&step=20, 20, 40",
+        "start=-5&end=-5&step=20, -20, 0",
+        "start=1&end=22001&step=2, 1, 22001"
+    })
+    void aMetricQueryCoversWholeSteps(String encoded, long start, long end) {
+        assertThat(request(encoded).alignedRange())
+                .isEqualTo(new LokiRequest.Range(start * SECOND, end * SECOND));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 0", "0s, 0", "0.000000, 0", "1.5, 1500", "1m, 60000"})
+    void readsEverySpellingOfAnInterval(String text, long millis) {
+        assertThat(request("interval=" + text).intervalNanos()).isEqualTo(millis * 1_000_000);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "step=0",
@@ -74,7 +92,7 @@ class LokiRequestTest {
                 "end=9999-01-01T00:00:00Z",
                 "start=-9000000000&end=9000000000",
                 "end=-9000000000&since=200y",
-                "interval=5s"
+                "shards=1_of_2"
             })
     void refusesInvalidValues(String encoded) {
         assertThatThrownBy(() -> request(encoded).stepNanos()).isInstanceOf(HttpRejection.class);

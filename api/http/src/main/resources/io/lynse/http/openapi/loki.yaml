@@ -6,7 +6,7 @@ Loki queries:
     LokiTime: {type: string, description: "Epoch nanoseconds, epoch seconds or RFC 3339."}
     LokiDuration: {type: string, example: 5m, description: "Seconds, or a duration with units."}
     LokiLimit: {type: integer, minimum: 1, maximum: 5000}
-    LokiResult: {status: string, data: {resultType: {type: string, enum: [streams, matrix, vector, scalar]}, encodingFlags~: [string], result: [any]}}
+    LokiResult: {status: string, data: {resultType: {type: string, enum: [streams, matrix, vector, scalar]}, encodingFlags~: [string], result: [any], stats~: object}}
   shared:
     - &lokiRange {start~: LokiTime, end~: LokiTime, since~: LokiDuration}
     - &lokiQuery {<<: *lokiRange, query: LogQl}
@@ -19,7 +19,7 @@ Loki queries:
     POST /loki/api/v1/query: *lokiQueryRoute
     GET /loki/api/v1/query_range: &lokiQueryRangeRoute
       summary: Run a log query or a metric query over a time range
-      query: {<<: *lokiQuery, step~: LokiDuration, limit~: LokiLimit, direction~: {type: string, enum: [backward, forward]}}
+      query: {<<: *lokiQuery, step~: LokiDuration, interval~: LokiDuration, limit~: LokiLimit, direction~: {type: string, enum: [backward, forward]}}
       json: LokiResult
     POST /loki/api/v1/query_range: *lokiQueryRangeRoute
     GET /loki/api/v1/labels: &lokiLabelsRoute
@@ -73,8 +73,17 @@ Loki queries:
     GET /loki/api/v1/patterns: &lokiPatternsRoute
       summary: Count the entries by pattern and time
       query: {<<: *lokiQuery, step~: LokiDuration}
-      json: {status: string, data: [{type: object, properties: {pattern: string, samples: [[integer]]}}]}
+      json: {status: string, data: [{type: object, properties: {pattern: string, level: string, samples: [[integer]]}}]}
     POST /loki/api/v1/patterns: *lokiPatternsRoute
+    GET /loki/api/v1/format_query: &lokiFormatQueryRoute
+      summary: Format a query
+      query: {query: LogQl}
+      json: {status: string, data: string}
+      otherResponses: {"400": {description: The query is invalid., json: {status: string, error: string}}}
+    POST /loki/api/v1/format_query: *lokiFormatQueryRoute
+    GET /loki/api/v1/drilldown-limits:
+      summary: Get the limits and features for Logs Drilldown
+      json: {limits: object, pattern_ingester_enabled: boolean, version: string}
     GET /loki/api/v1/tail:
       summary: Follow a log query over a WebSocket
       query: {query: LogQl, start~: LokiTime, limit~: LokiLimit, delay_for~: {type: integer, minimum: 0, maximum: 5}}

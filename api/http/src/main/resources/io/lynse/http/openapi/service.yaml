@@ -10,6 +10,10 @@ Service:
       summary: Check readiness
       json: &readiness {status: string, root_path~: string, params~: {status: string, reason~: string}}
       otherResponses: {"503": {description: The server is not ready., json: *readiness}}
+    GET /ready:
+      summary: Check readiness in Loki's format
+      produces: {text/plain: string}
+      otherResponses: {"503": {description: The server is not ready., produces: {text/plain: string}}}
     GET /metrics: {summary: Read all metrics in Prometheus format, produces: {text/plain: string}}
     GET /meters:
       summary: List the meter names

@@ -73,7 +73,7 @@ record Cluster(
         arguments.requireDistinct(start, cluster.writes(), List.of());
         return cluster.keepsAll
                 ? List.of(cluster)
-                : MaskCounts.stages(cluster.field, true, null, cluster);
+                : MaskCounts.stages(cluster.field, true, MaskCounts.Split.NONE, cluster);
     }
 
     private static String name(@Nullable Word option, String defaultName) {

@@ -2,6 +2,8 @@ package io.lynse.query.command;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.api.QueryOutcome;
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.command.PatternGroups.Group;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.pattern.LineMask;
@@ -18,7 +20,9 @@ import io.lynse.query.syntax.Word;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,19 +35,34 @@ import java.util.stream.Stream;
  *
  * @param limit the number of patterns to return, or 0 for all
  */
-record Patterns(double similarity, int limit, boolean hasBuckets) implements Stage {
+record Patterns(double similarity, int limit, MaskCounts.Split split) implements Stage {
     private static final List<String> COLUMNS = List.of("pattern", "count", "percent", "example");
+    private static final List<String> BUCKET_COLUMNS = List.of("times", "counts");
 
     static List<Stage> parse(Arguments arguments) {
-        arguments.options("field", "max_templates", "similarity", "span");
+        arguments.options("field", "max_templates", "similarity", "span", "by", "logql");
         Word spanOption = arguments.option("span");
         Span span = spanOption == null ? null : Spans.parse(spanOption, arguments.notes());
+        if (arguments.option("by") != null || arguments.option("logql") != null)
+            arguments.notes().requireFourthVersion();
+        var split =
+                new MaskCounts.Split(
+                        span, by(arguments.option("by")), arguments.option("logql", false));
         var merge =
                 new Patterns(
                         similarity(arguments.option("similarity")),
                         arguments.option("max_templates", 0),
-                        span != null);
-        return MaskCounts.stages(field(arguments), false, span, merge);
+                        split);
+        return MaskCounts.stages(field(arguments), false, split, merge);
+    }
+
+    private static @Nullable String by(@Nullable Word option) {
+        if (option == null) return null;
+        String field = option.field();
+        if (COLUMNS.contains(field) || BUCKET_COLUMNS.contains(field))
+            throw option.invalid(
+                    option.quoted() + " is also a column of patterns", "Rename the field first.");
+        return field;
     }
 
     static List<Stage> parseMatch(Arguments arguments) {
@@ -74,9 +93,10 @@ record Patterns(double similarity, int limit, boolean hasBuckets) implements Sta
 
     @Override
     public List<String> writes() {
-        return hasBuckets
-                ? Stream.concat(COLUMNS.stream(), Stream.of("times", "counts")).toList()
-                : COLUMNS;
+        var columns = new ArrayList<>(COLUMNS);
+        if (split.by() != null) columns.add(1, split.by());
+        if (split.span() != null) columns.addAll(BUCKET_COLUMNS);
+        return columns;
     }
 
     @Override
@@ -102,23 +122,44 @@ record Patterns(double similarity, int limit, boolean hasBuckets) implements Sta
                 () -> {
                     List<PatternMiner.Pattern> patterns = masks.mine(similarity);
                     long total = patterns.stream().mapToLong(PatternMiner.Pattern::count).sum();
-                    for (int i = 0; i < patterns.size() && (limit == 0 || i < limit); i++) {
+                    Stream<Group> groups =
+                            split.hasFilters()
+                                    ? PatternGroups.ofFilters(patterns, masks, context.budget())
+                                            .stream()
+                                    : patterns.stream()
+                                            .map(
+                                                    each ->
+                                                            new Group(
+                                                                    each.text(),
+                                                                    masks.slicesOf(each)));
+                    Iterator<Group> largest =
+                            groups.limit(limit == 0 ? Long.MAX_VALUE : limit).iterator();
+                    for (int i = 0; largest.hasNext(); i++) {
                         context.budget().checkDeadline(i);
-                        PatternMiner.Pattern pattern = patterns.get(i);
-                        var row = new LinkedHashMap<String, Object>();
-                        row.put("pattern", pattern.text());
-                        row.put("count", pattern.count());
-                        row.put("percent", 100.0 * pattern.count() / total);
-                        row.put("example", masks.exampleOf(pattern).text());
-                        if (hasBuckets) {
-                            SortedMap<Instant, Long> buckets = masks.countsByBucket(pattern);
-                            row.put("times", List.copyOf(buckets.keySet()));
-                            row.put("counts", List.copyOf(buckets.values()));
-                        }
-                        if (!next.accept(row)) break;
+                        if (!emit(largest.next(), total, next)) break;
                     }
                     next.finish();
                 });
+    }
+
+    /** Passes on the rows of one pattern. Returns whether more rows are needed. */
+    private boolean emit(Group pattern, long total, RowOperator next) {
+        for (Group lines : pattern.byValue()) {
+            QueryWork.count(QueryWork.ITEM_STEPS);
+            var row = new LinkedHashMap<String, Object>();
+            row.put("pattern", pattern.text());
+            if (split.by() != null && !lines.text().isEmpty()) row.put(split.by(), lines.text());
+            row.put("count", lines.count());
+            row.put("percent", 100.0 * lines.count() / total);
+            row.put("example", lines.example());
+            if (split.span() != null) {
+                SortedMap<Instant, Long> buckets = lines.countsByBucket();
+                row.put("times", List.copyOf(buckets.keySet()));
+                row.put("counts", List.copyOf(buckets.values()));
+            }
+            if (!next.accept(row)) return false;
+        }
+        return true;
     }
 
     private record Match(String field, List<String> pattern) implements RowStage {

@@ -59,7 +59,7 @@ record Similar(String question, double similarity, int limit, double scoreMin, b
                         arguments.option("limit", 10),
                         scoreMin(arguments.option("min_score")),
                         events != null && events.bool());
-        List<Stage> stages = MaskCounts.stages(field, false, null, ranking);
+        List<Stage> stages = MaskCounts.stages(field, false, MaskCounts.Split.NONE, ranking);
         if (events == null || !ranking.listsMasks) return stages;
         return List.of(Selection.of(field, PipelineBuilder.probe(arguments, events, stages)));
     }

@@ -15,7 +15,6 @@ import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.logql.label.Labels;
-import io.lynse.query.logql.label.Quantities;
 import io.lynse.query.logql.metric.MetricExpr;
 import io.lynse.query.logql.metric.MetricStage;
 import io.lynse.query.logql.metric.Steps;
@@ -185,19 +184,6 @@ public final class LogQl {
     /** Returns the labels in the column {@link #STREAM} of a row, in a new map. */
     public static SortedMap<String, String> streamLabels(Map<String, Object> row) {
         return new Labels((String) Objects.requireNonNull(row.get(STREAM))).toMap();
-    }
-
-    /** Returns whether filters and {@code unwrap} can read the value of a label as a number. */
-    public static boolean isNumber(String value) {
-        return Quantities.number(value) != null;
-    }
-
-    public static boolean isDuration(String value) {
-        return Quantities.seconds(value) != null;
-    }
-
-    public static boolean isSize(String value) {
-        return Quantities.bytes(value) != null;
     }
 
     private static QueryBuilder entriesOf(String query) {

@@ -2,6 +2,7 @@ package io.lynse.query.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
@@ -66,6 +67,33 @@ class PatternQueriesTest {
                                 25.0,
                                 "example",
                                 "disk 2 full"));
+    }
+
+    @Test
+    void byCountsEachValueOfAFieldSeparately() {
+        TwoShards.Answer answer = shards.run("| patterns by=host max_templates=1 span=2s");
+
+        assertThat(answer.outcome().columns()).startsWith("pattern", "host", "count");
+        assertThat(answer.column("pattern")).containsOnly("user <*> logged in");
+        assertThat(answer.column("host")).containsExactly("b", "a");
+        assertThat(answer.column("counts")).containsExactly(List.of(2L), List.of(1L));
+        assertThat(answer.column("example"))
+                .containsExactly("user bob logged in", "user alice logged in");
+        assertThat(shards.run("| patterns by=absent").rows())
+                .isEqualTo(shards.run("| patterns").rows());
+        assertThatThrownBy(() -> shards.run("| patterns by=count"))
+                .isInstanceOf(QueryException.class);
+    }
+
+    @Test
+    void linesThatNeedAnotherFilterAreCountedSeparately() {
+        shards.b.append(event(5, "{\"msg\":\"user dave logged in\"}", "b"));
+        TwoShards.Answer answer = shards.run("| patterns logql=true");
+
+        assertThat(answer.column("pattern"))
+                .containsExactly(
+                        "user <_> logged in", "<_>:\"user <_> logged in\"}", "disk <_> full");
+        assertThat(answer.column("count")).containsExactly(3L, 1L, 1L);
     }
 
     @Test

@@ -86,9 +86,9 @@ abstract class LokiApiContract {
                                         "direction",
                                         "backward")
                                 .text())
-                .isEqualTo(
+                .startsWith(
 """
-{"status":"success","data":{"resultType":"vector","result":[{"metric":{},"value":[4000000000,"2"]}]}}\
+{"status":"success","data":{"resultType":"vector","result":[{"metric":{},"value":[4000000000,"2"]}],"stats":{\
 """);
         assertThat(client().get("query", "query", "1/4", "time", "1.5").at("/data/result"))
                 .hasToString("[1.5,\"0.25\"]");
@@ -109,7 +109,8 @@ abstract class LokiApiContract {
                                 "direction",
                                 "backward")
                         .required("data");
-        assertThat(data.propertyNames()).containsExactly("resultType", "encodingFlags", "result");
+        assertThat(data.propertyNames())
+                .containsExactly("resultType", "encodingFlags", "result", "stats");
         assertThat(LokiClient.entries(data.required("result")))
                 .containsExactlyInAnyOrderElementsOf(
                         logs.entries().stream()

@@ -46,6 +46,7 @@ class LokiApiIT extends LokiApiContract {
     @Test
     void aKeyIsRequired() throws IOException {
         assertError(new LokiClient(node.api()).send("labels"), 401, "API key");
+        assertThat(node.api().get("/ready").status()).as("except for /ready").isEqualTo(200);
         assertThat(TailClient.handshakeStatus(node.api(), Map.of(), "{app=`json`}")).isEqualTo(401);
     }
 

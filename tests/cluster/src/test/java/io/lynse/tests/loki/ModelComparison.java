@@ -107,7 +107,9 @@ record ModelComparison(LokiClient client, GeneratedLogs logs, Random random) {
         long start = instant ? end : time(-2, 29);
         long stepMillis = pick(random, 1_000, 2_500, 5_000, 7_000, 10_000);
         var expected = new HashMap<Point, Double>();
-        for (long time = start; time <= end; time += stepMillis * 1_000_000) {
+        long stepNanos = stepMillis * 1_000_000;
+        long first = instant ? end : start - start % stepNanos;
+        for (long time = first; time < end + stepNanos; time += stepNanos) {
             for (var sample : query.at().apply(time).entrySet())
                 expected.put(new Point(sample.getKey(), toSeconds(time)), sample.getValue());
         }

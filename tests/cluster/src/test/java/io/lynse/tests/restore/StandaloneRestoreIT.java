@@ -60,6 +60,7 @@ class StandaloneRestoreIT {
                     .until(() -> data.shape().error().contains(key + " is corrupt"));
             assertThat(data.events().send(0, 1, null).status()).isEqualTo(503);
             assertThat(node.api().get("/readyz").status()).isEqualTo(503);
+            assertThat(node.api().get("/ready").status()).isEqualTo(503);
             assertThat(node.api().get("/console/").status()).isEqualTo(200);
         }
 

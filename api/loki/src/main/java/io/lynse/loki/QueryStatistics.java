@@ -1,0 +1,30 @@
+package io.lynse.loki;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The {@code stats} of a result, which logcli and Grafana's query inspector show. */
+final class QueryStatistics {
+    private final long startNanos = System.nanoTime();
+    private long scannedLines;
+    private long results;
+
+    /**
+     * @param scanned the events in the streams and the time range of the query
+     * @param returned the entries or series of the result
+     */
+    void count(long scanned, long returned) {
+        scannedLines += scanned;
+        results += returned;
+    }
+
+    Map<String, Object> describe() {
+        double seconds = Math.max(1, System.nanoTime() - startNanos) / 1e9;
+        var summary = new LinkedHashMap<String, Object>();
+        summary.put("linesProcessedPerSecond", Math.round(scannedLines / seconds));
+        summary.put("totalLinesProcessed", scannedLines);
+        summary.put("execTime", seconds);
+        summary.put("totalEntriesReturned", results);
+        return Map.of("summary", summary);
+    }
+}
