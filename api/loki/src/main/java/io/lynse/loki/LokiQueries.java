@@ -4,12 +4,15 @@ import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.logs.RowBuffer;
 import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.MetricResult;
 import io.lynse.query.logql.Series;
+import io.lynse.query.logql.browse.AggregatedMetrics;
+import io.lynse.query.logql.browse.IntervalSampler;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -45,16 +48,23 @@ final class LokiQueries {
                     request.memory().countHeap(heapBytes(entry));
                     entries.add(entry);
                 };
-        gate.runQueued(
-                deadline ->
-                        logQl.entries(
-                                query,
-                                range.startNanos(),
-                                range.endNanos(),
-                                limit,
-                                direction,
-                                sink,
-                                deadline));
+        var sampler =
+                new IntervalSampler(
+                        range.startNanos(),
+                        range.endNanos(),
+                        limit,
+                        direction,
+                        request.intervalNanos());
+        QueryOutcome outcome =
+                gate.runQueued(
+                        deadline ->
+                                sampler.run(
+                                        (from, to, pageLimit, page) ->
+                                                logQl.entries(
+                                                        query, from, to, pageLimit, direction, page,
+                                                        deadline),
+                                        sink));
+        request.statistics().count(outcome.scanned(), entries.size());
         return entries;
     }
 
@@ -64,13 +74,13 @@ final class LokiQueries {
     }
 
     MetricResult range(LokiRequest request) {
-        LokiRequest.Range range = request.range();
+        LokiRequest.Range range = request.alignedRange();
         long stepNanos = request.stepNanos();
         return metric(
                 request,
                 deadline ->
                         logQl.range(
-                                request.query(),
+                                AggregatedMetrics.rewrite(request.query()),
                                 range.startNanos(),
                                 range.endNanos(),
                                 stepNanos,
@@ -80,6 +90,7 @@ final class LokiQueries {
     private MetricResult metric(LokiRequest request, Function<Deadline, MetricResult> query) {
         MetricResult result = gate.runQueued(query);
         gate.countScanned(result.scanned());
+        request.statistics().count(result.scanned(), result.series().size());
         for (Series series : result.series())
             request.memory()
                     .countHeap((long) POINT_BYTES * series.size() + heapBytes(series.labels()));
