@@ -78,10 +78,12 @@ class LogQlPipelineIT {
                     p=1 ¶ q=1 s=1 ¶ s=1 → | logfmt | p="1" or q="1", r="1" or s="1" → 12
                     n=NaN ¶ n=+Inf ¶ n=1_500 ¶ n=0x1p10 ¶ n=-inf ¶ n=1__0 → | logfmt | n > 999 | __error__="" → 234
                     n=NaN ¶ n=1 → | logfmt | n != 1 → 1
+                    n=-999 ¶ n=-1001 → | logfmt | n > - 1_000 → 1
                     t=2d ¶ t=49h → | logfmt | t > 1d | __error__="" → 2
                     s=20EB ¶ s="2 kB " → | logfmt | s > 1kB | __error__="" → 2
                     p=2 n=x ¶ p=2 n=1 → | logfmt | (p="1" and n > 0) or p="2" | __error__="" → 2
                     text ¶ {"c":"10.0.0.1"} ¶ {"c":"11.0.0.1"} ¶ {"c":"11.0.0.1",x → | json | c=ip("10.0.0.0/8") → 124
+                    c= ¶ d=1 → | logfmt --keep-empty | c!=ip("::1") → 1
                     job 1 done ¶ a job 2 done ¶ job 3 done twice → |> "job <_> done" → 12
                     {"v":1} ¶ v=1 ¶ {"v":1,x ¶ v=2 → | json | logfmt | v="1" | __error__!="" → 23
                     """)
@@ -108,9 +110,12 @@ class LogQlPipelineIT {
                     {"o":{"q":2,"r":"cut → json v="o.q", w="z" → {v=2, w=}
                     {"o":{"q":2,"r":"cut → json v="o.r" → {__error__=JSONParserErr, v=}
                     {"n":NaN,"p":[1,{"q":null}]} → json v="p[1]" → {v={"q":null}}
+                    {"p":1} → json v="p" | json v="q" → {v=1}
+                    {"p":1} → json v="p", v="q" → {v=1}
                     [main] started → json v → {v=}
                     started → json v → {__error__=JSONParserErr}
                     p="it\\'s" q="\\z" r=1 → logfmt → {p=it's, r=1}
+                    p=1 → logfmt v=`"p"` → {v=1}
                     a.b=1 p=1 p=2 → logfmt a_b, p → {a_b=1, p=2}
                     {"p":"1","p":"2","_entry":"x"} → unpack → {p=2}
                     p="cut → json | logfmt --strict → {__error__=LogfmtParserErr}
@@ -138,7 +143,9 @@ class LogQlPipelineIT {
                     {"v":1} ¶ {"v":1,"w":"cut → sum by (v) (count_over_time({} | json | __error__="" [1m])) → {v=1}1.0
                     {"v":1} ¶ v=1 → sum by (v) (count_over_time({} | logfmt | json [1m])) → {v=1}2.0
                     {"v":1} ¶ text → sum(count_over_time({} | json | __error__!="" [1m])) → {}1.0
-                    {"v":"x"} → sum(count_over_time({} | json | __error__="" | v > 1 [1m])) → LabelFilterErr
+                    {"v":"x"} ¶ {"v":2} → sum(count_over_time({} | json | __error__="" | v > 1 [1m])) → {}1.0
+                    {"v":"x"} → sum(count_over_time({} | json | __error__="" | v > 1 or v < 0 [1m])) → LabelFilterErr
+                    text → 6 / on (v) vector(2) and on () group_left vector(1) → {}3.0
                     {"app":"a","o":{"p.q":"b"},"1":"c"} → sum by (app_extracted, o_p_q, _1) (count_over_time({} | json [1m])) → {_1=c, app_extracted=a, o_p_q=b}1.0
                     {"m":"v=1"} → sum by (v) (count_over_time({} | json | line_format "{{.m}}" | logfmt [1m])) → {v=1}1.0
                     v=1 → sum by (w) (count_over_time({} | logfmt | label_format w=v [1m])) → {w=1}1.0
@@ -183,8 +190,10 @@ class LogQlPipelineIT {
                     a=1, b=1 or c=1 → 3
                     a=1 or (b=1, c=1) → 3
                     a=1 or b=1, c=1 → 4
+                    a > -1000 → 3
+                    a > 1_000 → 4
                     """)
-    void olderShardsRefuseOnlyACommaAfterOr(String filter, int version) {
+    void olderShardsRefuseOnlyNewSyntax(String filter, int version) {
         assertThat(QueryParser.parse("| logql entries \"{} | " + filter + "\"").version())
                 .isEqualTo(version);
     }

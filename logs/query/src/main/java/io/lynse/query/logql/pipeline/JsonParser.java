@@ -80,11 +80,13 @@ public sealed interface JsonParser extends LineParser {
 
     /**
      * Extracts the values of expressions. As in Loki, only the start of the line and these values
-     * can cause an error, so that a truncated line is still useful.
+     * can cause an error, so that a truncated line is still useful. A label that exists keeps its
+     * value if the line lacks the expression.
      *
-     * @param paths for each label, the names of members and the Integer indexes of elements
+     * @param paths for each label, the names of members and the Integer indexes of elements. A
+     *     label can occur several times.
      */
-    record Paths(Map<String, List<Object>> paths, LabelDemand demand) implements JsonParser {
+    record Paths(List<Map.Entry<String, List<Object>>> paths, LabelDemand demand) implements JsonParser {
         private static final Pattern STEP =
                 Pattern.compile(
                         "(?:^|(?<!^)\\.)([\\p{L}\\p{N}_@-]++)|\\[\\s*+(?:\"([^\"]*+)\"|(\\d{1,9}))\\s*+]");
@@ -106,21 +108,20 @@ public sealed interface JsonParser extends LineParser {
 
         @Override
         public boolean read(LabeledLine line) {
-            paths.keySet().forEach(line::hideField);
+            paths.forEach(path -> line.hideField(path.getKey()));
             String text = line.line();
             if (text.isEmpty()) return true;
             boolean wasMet = demand.isMetBy(line);
             if (!text.startsWith("\"") && JsonScanner.of(text, "{[") == null) return wasMet;
             boolean isValid = true;
-            for (Map.Entry<String, List<Object>> path : paths.entrySet()) {
+            for (Map.Entry<String, List<Object>> path : paths) {
                 if (!demand.includes(path.getKey())) continue;
                 QueryWork.count(4L * text.length());
                 JsonScanner value = find(text, path.getValue());
-                boolean isComplete = value != null && value.skipValue();
-                isValid &= value == null || isComplete;
-                line.set(
-                        line.extractedName(path.getKey()),
-                        value != null && isComplete ? value.label() : "");
+                String name = line.extractedName(path.getKey());
+                if (value != null && value.skipValue()) line.set(name, value.label());
+                else if (line.find(path.getKey()) == null) line.set(name, "");
+                isValid &= value == null || !value.isMalformed();
             }
             return isValid || wasMet;
         }
@@ -140,8 +141,7 @@ public sealed interface JsonParser extends LineParser {
             for (int index = 0; json.next(); index++) {
                 if (step instanceof Integer wanted ? wanted == index : step.equals(json.key()))
                     return true;
-                // A word such as NaN is an error only in a value that the query extracts.
-                if (!json.skipValue() && "\"{[".indexOf(json.kind()) >= 0) break;
+                if (!json.skipUnreadValue()) break;
             }
             return false;
         }

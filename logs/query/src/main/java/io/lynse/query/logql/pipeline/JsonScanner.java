@@ -57,17 +57,23 @@ final class JsonScanner {
 
     /** Advances to the end of the value. Returns false at a syntax error. */
     boolean skipValue() {
+        if (!skipUnreadValue()) return false;
+        char first = kind();
+        return "\"{[-0123456789".indexOf(first) >= 0
+                || isWord("true")
+                || isWord("false")
+                || isWord("null")
+                || fail();
+    }
+
+    /** Is like {@link #skipValue}, but accepts any word, such as {@code NaN}. */
+    boolean skipUnreadValue() {
         char first = kind();
         if (first == '"') return skipString();
         if (first == '{') return skipBlock('{', '}');
         if (first == '[') return skipBlock('[', ']');
         while (at < end && !endsWord(text.charAt(at))) at++;
-        return first == '-'
-                || (first >= '0' && first <= '9')
-                || isWord("true")
-                || isWord("false")
-                || isWord("null")
-                || fail();
+        return true;
     }
 
     boolean isArray() {

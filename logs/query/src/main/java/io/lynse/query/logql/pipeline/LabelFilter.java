@@ -53,11 +53,17 @@ public sealed interface LabelFilter extends PipelineStep {
         }
     }
 
-    /** Tests an address. As in Loki, a line with an error passes. */
-    record Address(Text condition) implements LabelFilter {
+    /**
+     * Tests an address. As in Loki, a line with an error passes, and a line without the label does
+     * not.
+     *
+     * @param condition the test of a label that is not empty
+     */
+    record Address(Text condition, boolean negated) implements LabelFilter {
         @Override
         public boolean apply(LabeledLine line) {
-            return line.find(LabeledLine.ERROR) != null || condition.apply(line);
+            if (line.find(LabeledLine.ERROR) != null) return true;
+            return "".equals(line.find(condition.name())) ? negated : condition.apply(line);
         }
 
         @Override
@@ -77,13 +83,15 @@ public sealed interface LabelFilter extends PipelineStep {
      */
     record Compare(String name, Conversion conversion, ComparisonOperator operator, double limit)
             implements LabelFilter {
+        static final String ERROR = "LabelFilterErr";
+
         @Override
         public boolean apply(LabeledLine line) {
             String text = line.find(name);
             if (text == null) return false;
             Double value = conversion.convert(text);
             if (value == null) {
-                line.fail("LabelFilterErr", conversion.failure(name));
+                line.fail(ERROR, conversion.failure(name));
                 return true;
             }
             if (value.isNaN()) return operator == ComparisonOperator.NOT_EQUAL;

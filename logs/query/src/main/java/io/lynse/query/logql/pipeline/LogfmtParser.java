@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -52,9 +53,12 @@ public sealed interface LogfmtParser extends LineParser {
     record NamedPairs(
             Map<String, String> keys, LabelDemand wantedKeys, boolean strict, LabelDemand demand)
             implements LogfmtParser {
-        public static NamedPairs of(Map<String, String> keys, boolean strict) {
-            var spellings = new LinkedHashMap<>(keys);
-            spellings.replaceAll((_, key) -> LabelColumns.spelling(key));
+        public static NamedPairs of(List<Map.Entry<String, String>> keys, boolean strict) {
+            var spellings = new LinkedHashMap<String, String>();
+            for (Map.Entry<String, String> each : keys) {
+                String key = each.getValue().replace("\"", "").strip();
+                spellings.put(each.getKey(), LabelColumns.spelling(key));
+            }
             LabelDemand wantedKeys = LabelDemand.of(Set.copyOf(spellings.values()));
             return new NamedPairs(spellings, wantedKeys, strict, LabelDemand.ALL);
         }

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * Removes the work from a pipeline whose result nothing reads. As in Loki, a step that does not run
- * reports no error. The lines that pass, and the labels that are read, stay the same.
+ * reports no error. One rewrite of Loki also changes the result, and is made here too.
  */
 public final class PipelineOptimizer {
     private PipelineOptimizer() {}
@@ -22,11 +22,42 @@ public final class PipelineOptimizer {
      */
     public static List<PipelineStep> optimize(
             List<PipelineStep> steps, @Nullable Set<String> outputLabels, boolean outputReadsLine) {
-        List<PipelineStep> used = withoutUnreadFormats(splitConjunctions(steps), outputReadsLine);
+        List<PipelineStep> used = withoutUnreadFormats(splitConjunctions(repeatErrorFilters(steps)), outputReadsLine);
         Set<String> read = labelsRead(used);
         if (outputLabels == null || read == null) return withTrial(used);
         read.addAll(outputLabels);
         return withoutUnreadFormats(narrow(used, read), outputReadsLine);
+    }
+
+    /**
+     * Loki runs a single comparison as soon as a parser extracts its label. In {@code json |
+     * __error__="" | status > 400}, the first filter therefore drops a line whose status is not a
+     * number. Dashboards rely on that, so such a filter runs again after the comparison.
+     */
+    private static List<PipelineStep> repeatErrorFilters(List<PipelineStep> steps) {
+        var result = new ArrayList<PipelineStep>();
+        boolean followsParser = false;
+        PipelineStep errorFilter = null;
+        for (PipelineStep step : steps) {
+            result.add(step);
+            if (step instanceof LineParser) {
+                followsParser =
+                        !(step instanceof JsonParser.Paths
+                                || step instanceof LogfmtParser.NamedPairs);
+                errorFilter = null;
+            } else if (followsParser
+                    && step instanceof LabelFilter.Text text
+                    && text.name().equals(LabeledLine.ERROR)
+                    && text.test().test("")
+                    && !text.test().test(LabelFilter.Compare.ERROR)) {
+                errorFilter = step;
+            } else if (errorFilter != null && step instanceof LabelFilter.Compare) {
+                result.add(errorFilter);
+            } else if (step instanceof FormatStep) {
+                errorFilter = null;
+            }
+        }
+        return result;
     }
 
     /** Separate conditions can run on whole chunks, and the first that fails skips the others. */

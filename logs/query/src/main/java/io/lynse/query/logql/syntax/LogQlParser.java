@@ -101,10 +101,6 @@ public final class LogQlParser {
         if (returnsBool && !operator.isComparison())
             throw in.invalid(start, "bool applies only to comparisons");
         MetricExpr.Matching matching = matching();
-        if (operator.isSetOperator() && matching.cardinality() != MetricExpr.Cardinality.ONE_TO_ONE)
-            throw in.invalid(
-                    start,
-                    "group_left and group_right do not apply to '" + operator.symbol() + "'");
         MetricExpr right =
                 in.nested(
                         () ->
@@ -112,11 +108,16 @@ public final class LogQlParser {
                                         operator.precedence()
                                                 + (operator == Operator.POWER ? 0 : 1)));
         boolean hasScalar = left instanceof MetricExpr.Scalar || right instanceof MetricExpr.Scalar;
-        if (hasScalar
-                && (operator.isSetOperator() || !matching.equals(MetricExpr.Matching.DEFAULT)))
+        if (hasScalar && operator.isSetOperator())
             throw in.invalid(
                     start,
                     "this operator needs series on both sides; write vector(0) instead of 0");
+        // Release 0.3.0 refuses a modifier that has no effect.
+        if (hasScalar
+                ? !matching.equals(MetricExpr.Matching.DEFAULT)
+                : operator.isSetOperator()
+                        && matching.cardinality() != MetricExpr.Cardinality.ONE_TO_ONE)
+            in.context().newSyntax().run();
         if (left instanceof MetricExpr.Scalar(double a)
                 && right instanceof MetricExpr.Scalar(double b))
             return new MetricExpr.Scalar(operator.apply(a, b));

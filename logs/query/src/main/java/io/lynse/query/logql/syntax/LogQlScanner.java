@@ -27,7 +27,8 @@ final class LogQlScanner {
             Pattern.compile("(?:\\s++|(?:#|//)[^\\n]*+|/\\*(?s:.*?)\\*/)*+");
     private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*+");
     private static final Pattern QUANTITY =
-            Pattern.compile("[+-]?\\.?\\d(?:[eE][+-]\\d|[\\w.µμ])*+");
+            Pattern.compile("(?:[+-]\\s*+)?\\.?\\d(?:[eE][+-]\\d|[\\w.µμ])*+");
+    private static final Pattern SEPARATOR = Pattern.compile("\\s|(?<=\\d)_(?=\\d)");
     private static final Pattern STRING =
             Pattern.compile("\"(?:[^\"\\\\]++|\\\\(?s:.))*+\"|`[^`]*+`");
     private static final Pattern ESCAPE =
@@ -130,7 +131,10 @@ final class LogQlScanner {
     /** Reads a number with an optional unit. The conversion returns null to refuse it. */
     <T> T quantity(String expected, Function<String, @Nullable T> conversion) {
         String token = peek(QUANTITY);
-        T value = conversion.apply(token);
+        String compact = SEPARATOR.matcher(token).replaceAll("");
+        // Release 0.3.0 refuses a blank after the sign, and an underscore between digits.
+        if (!compact.equals(token)) context.newSyntax().run();
+        T value = conversion.apply(compact);
         if (value == null) throw unexpected(expected);
         advance(token.length());
         return value;

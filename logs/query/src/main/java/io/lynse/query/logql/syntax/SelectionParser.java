@@ -239,14 +239,14 @@ final class SelectionParser {
     }
 
     /** Reads {@code name="expression", name}. A name alone is its own expression. */
-    private <T> Map<String, T> extractions(Function<String, T> parser) {
-        var expressions = new LinkedHashMap<String, T>();
+    private <T> List<Map.Entry<String, T>> extractions(Function<String, T> parser) {
+        var expressions = new ArrayList<Map.Entry<String, T>>();
         do {
             count();
             String name = in.name();
-            expressions.put(name, in.take("=") ? in.string(parser) : parser.apply(name));
+            expressions.add(Map.entry(name, in.take("=") ? in.string(parser) : parser.apply(name)));
         } while (in.take(","));
-        return expressions;
+        return List.copyOf(expressions);
     }
 
     private PipelineStep logfmt() {
@@ -368,7 +368,7 @@ final class SelectionParser {
         if (operator == null || !(needsQuantity || in.atQuantity())) {
             boolean testsAddress = in.at("ip");
             in.reset(start);
-            return testsAddress ? new LabelFilter.Address(matcher(name)) : matcher(name);
+            return testsAddress ? new LabelFilter.Address(matcher(name), operator == ComparisonOperator.NOT_EQUAL) : matcher(name);
         }
         count();
         return in.quantity(
