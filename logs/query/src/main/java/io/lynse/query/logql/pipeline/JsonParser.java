@@ -86,7 +86,8 @@ public sealed interface JsonParser extends LineParser {
      * @param paths for each label, the names of members and the Integer indexes of elements. A
      *     label can occur several times.
      */
-    record Paths(List<Map.Entry<String, List<Object>>> paths, LabelDemand demand) implements JsonParser {
+    record Paths(List<Map.Entry<String, List<Object>>> paths, LabelDemand demand)
+            implements JsonParser {
         private static final Pattern STEP =
                 Pattern.compile(
                         "(?:^|(?<!^)\\.)([\\p{L}\\p{N}_@-]++)|\\[\\s*+(?:\"([^\"]*+)\"|(\\d{1,9}))\\s*+]");

@@ -22,7 +22,8 @@ public final class PipelineOptimizer {
      */
     public static List<PipelineStep> optimize(
             List<PipelineStep> steps, @Nullable Set<String> outputLabels, boolean outputReadsLine) {
-        List<PipelineStep> used = withoutUnreadFormats(splitConjunctions(repeatErrorFilters(steps)), outputReadsLine);
+        List<PipelineStep> used =
+                withoutUnreadFormats(splitConjunctions(repeatErrorFilters(steps)), outputReadsLine);
         Set<String> read = labelsRead(used);
         if (outputLabels == null || read == null) return withTrial(used);
         read.addAll(outputLabels);

@@ -368,7 +368,10 @@ final class SelectionParser {
         if (operator == null || !(needsQuantity || in.atQuantity())) {
             boolean testsAddress = in.at("ip");
             in.reset(start);
-            return testsAddress ? new LabelFilter.Address(matcher(name), operator == ComparisonOperator.NOT_EQUAL) : matcher(name);
+            return testsAddress
+                    ? new LabelFilter.Address(
+                            matcher(name), operator == ComparisonOperator.NOT_EQUAL)
+                    : matcher(name);
         }
         count();
         return in.quantity(

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The answers of Loki for unusual lines and queries. In the tables, ¶ separates lines. */
-class LogQlPipelineIT {
+class LogQlEdgeCasesIT {
     private static final long SECOND = 1_000_000_000L;
 
     private static TwoShards store(String lines) {
