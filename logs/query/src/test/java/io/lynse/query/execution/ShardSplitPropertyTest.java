@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -323,29 +325,67 @@ class ShardSplitPropertyTest {
     /** Each row must equal a different expected row with the rank of its position. */
     private static void checkRows(
             List<Map<String, Object>> rows, List<Ranked> expected, int offset) {
-        var unused = new ArrayList<>(expected);
+        var matching = new RowMatching(rows, expected, offset, new HashMap<>());
         for (int i = 0; i < rows.size(); i++) {
-            Map<String, Object> row = rows.get(i);
-            row.values().removeIf(Objects::isNull);
+            rows.get(i).values().removeIf(Objects::isNull);
+            if (matching.assign(i, new BitSet())) continue;
             long rank = expected.get(offset + i).rank();
-            List<Ranked> allowed = unused.stream().filter(other -> other.rank() == rank).toList();
-            unused.remove(
-                    allowed.stream()
-                            .filter(other -> sameRow(other.fields(), row))
-                            // A later row may need the one that accepts several types.
-                            .min(Comparator.comparingLong(ShardSplitPropertyTest::untypedValues))
-                            .orElseThrow(
-                                    () ->
-                                            new AssertionError(
-                                                    "got "
-                                                            + row
-                                                            + "\nbut expected one of "
-                                                            + allowed)));
+            List<Ranked> allowed = expected.stream().filter(row -> row.rank() == rank).toList();
+            throw new AssertionError(
+                    "got " + rows.get(i) + "\nbut expected an unused one of " + allowed);
         }
     }
 
-    private static long untypedValues(Ranked row) {
-        return row.fields().values().stream().filter(NaiveValues.AnyType.class::isInstance).count();
+    /**
+     * A bipartite matching of actual and expected rows. An expected row with a tolerance or with
+     * any type accepts several rows, so the first fit can take the only fit of a later row.
+     *
+     * @param assigned the index of the actual row for each expected row that is in use
+     */
+    private record RowMatching(
+            List<Map<String, Object>> rows,
+            List<Ranked> expected,
+            int offset,
+            Map<Integer, Integer> assigned) {
+
+        /** Takes an unused expected row, or else moves an earlier row to another one. */
+        boolean assign(int row, BitSet visited) {
+            for (int i = 0; i < expected.size(); i++) {
+                if (assigned.containsKey(i) || !fits(row, i)) continue;
+                assigned.put(i, row);
+                return true;
+            }
+            for (int i = 0; i < expected.size(); i++) {
+                Integer earlier = assigned.get(i);
+                if (earlier == null || visited.get(i) || !fits(row, i)) continue;
+                visited.set(i);
+                if (!assign(earlier, visited)) continue;
+                assigned.put(i, row);
+                return true;
+            }
+            return false;
+        }
+
+        private boolean fits(int row, int candidate) {
+            return expected.get(candidate).rank() == expected.get(offset + row).rank()
+                    && sameRow(expected.get(candidate).fields(), rows.get(row));
+        }
+    }
+
+    @Test
+    void aWideToleranceDoesNotTakeTheOnlyFitOfALaterRow() {
+        var expected =
+                List.of(
+                        new Ranked(0, Map.of("p", new Rounded(200, 1e6))),
+                        new Ranked(0, Map.of("p", new Rounded(7, 1e-9))));
+
+        checkRows(rowsWithP(7, 200), expected, 0);
+        assertThatThrownBy(() -> checkRows(rowsWithP(200, 200), expected, 0))
+                .isInstanceOf(AssertionError.class);
+    }
+
+    private static List<Map<String, Object>> rowsWithP(double first, double second) {
+        return List.of(new HashMap<>(Map.of("p", first)), new HashMap<>(Map.of("p", second)));
     }
 
     private static boolean sameRow(Map<String, Object> expected, Map<String, Object> actual) {
