@@ -7,6 +7,7 @@ import io.lynse.events.extract.EpochTimes;
 import io.lynse.events.extract.LineParser;
 import io.lynse.events.model.EventId;
 import io.lynse.events.model.FieldType;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
@@ -42,6 +43,7 @@ public abstract class EventCollector {
     private final LineParser parser;
     private final LogEvent event = new LogEvent();
     private final List<PartBuilder> shards = new ArrayList<>();
+    private IdKind idKind = IdKind.GIVEN;
     private long encodedBytes;
     private int chargedFields;
     private int accepted;
@@ -85,6 +87,11 @@ public abstract class EventCollector {
     /** Sets the time of the following events that have none. The default is the creation time. */
     public void setArrivalMillis(long arrivalMillis) {
         this.arrivalMillis = arrivalMillis;
+    }
+
+    /** Sets the kind of all ids that are added. The default is {@link IdKind#GIVEN}. */
+    public void setIdKind(IdKind idKind) {
+        this.idKind = idKind;
     }
 
     /** Starts an event with the given raw line. The caller sets its fields, and then adds it. */
@@ -196,7 +203,7 @@ public abstract class EventCollector {
 
     protected List<IngestPart> finishParts() {
         var parts = new ArrayList<IngestPart>();
-        for (PartBuilder shard : shards) parts.addAll(shard.finish());
+        for (PartBuilder shard : shards) parts.addAll(shard.finish(idKind));
         return parts;
     }
 

@@ -2,6 +2,7 @@ package io.lynse.ingest;
 
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.EventId;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.LogEvent;
 import io.lynse.memory.RequestMemory;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Collects the events of one request for one shard group, and splits them into parts. The split
@@ -44,7 +46,7 @@ final class PartBuilder {
     private final int shard;
     private final RequestMemory memory;
     private final PartMemory partMemory;
-    private final List<IngestPart> parts = new ArrayList<>();
+    private final List<List<IngestPart.StreamEvents>> parts = new ArrayList<>();
     private final List<PendingBatch> batches = new ArrayList<>();
     private final Map<String, OpenBatch> open = new LinkedHashMap<>();
     private int encodedBytes;
@@ -107,9 +109,11 @@ final class PartBuilder {
         return batches;
     }
 
-    List<IngestPart> finish() {
+    List<IngestPart> finish(IdKind idKind) {
         if (!open.isEmpty()) endPart();
-        return parts;
+        return IntStream.range(0, parts.size())
+                .mapToObj(number -> new IngestPart(shard, number, parts.get(number), idKind))
+                .toList();
     }
 
     private void endPart() {
@@ -131,7 +135,7 @@ final class PartBuilder {
                     streams.add(
                             new IngestPart.StreamEvents(stream, each.writer.count(), events, ids));
                 });
-        parts.add(new IngestPart(shard, parts.size(), streams));
+        parts.add(streams);
         // The description of each stream stays on the heap until the request ends.
         memory.uncountHeap(chargedBytes - (long) HEAP_PER_STREAM * streams.size());
         open.clear();

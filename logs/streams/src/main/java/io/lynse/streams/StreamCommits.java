@@ -123,6 +123,7 @@ final class StreamCommits implements DatasetFiles {
                         snapshot.lastSequence(),
                         streams,
                         snapshot.eventIds(),
+                        snapshot.contentIds(),
                         snapshot.erasureLsn());
         prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
     }

@@ -344,7 +344,12 @@ public final class StreamDataset implements Dataset, EventSource {
         if (!flusher.awaitCapacity()) availability.suspendAfter(previous);
         availability.requireWritable();
         StreamTable.Appended appended =
-                table.append(lsn, append.arrivalMillis(), append.blockBytesMax(), append.batches());
+                table.append(
+                        lsn,
+                        append.arrivalMillis(),
+                        append.blockBytesMax(),
+                        append.batches(),
+                        append.idKind());
         flusher.onAppended(appended.blocks());
         long events = append.events() - appended.skipped().repeated().cardinality();
         counters.appendedEvents().add(events);

@@ -8,6 +8,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventId;
+import io.lynse.events.model.IdKind;
 import io.lynse.model.Names;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.DecodedEntry;
@@ -54,6 +55,7 @@ public final class StreamEntries {
                         || type == EntryType.DELETE_EVENTS_VALUE
                         || type == EntryType.REPLACE_REMOTE_BLOCK_VALUE
                         || type == EntryType.APPEND_EVENTS_WITH_IDS_VALUE
+                        || type == EntryType.APPEND_DISTINCT_EVENTS_VALUE
                         || type == EntryType.EXPIRE_BLOCKS_VALUE
                         || type == EntryType.DROP_STREAM_VALUE
                         || type == EntryType.APPLY_RETENTION_VALUE
@@ -78,9 +80,10 @@ public final class StreamEntries {
                     UnsafeByteOperations.unsafeWrap(payload.duplicate()).newCodedInput();
             in.enableAliasing(true);
             return switch (type) {
-                case EntryType.APPEND_EVENTS_VALUE -> append(AppendEvents.parseFrom(in), false);
-                case EntryType.APPEND_EVENTS_WITH_IDS_VALUE ->
-                        append(AppendEvents.parseFrom(in), true);
+                case EntryType.APPEND_EVENTS_VALUE,
+                        EntryType.APPEND_EVENTS_WITH_IDS_VALUE,
+                        EntryType.APPEND_DISTINCT_EVENTS_VALUE ->
+                        append(AppendEvents.parseFrom(in), type);
                 case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
                 case EntryType.DROP_STREAM_VALUE -> drop(DropStream.parseFrom(in));
                 case EntryType.APPLY_RETENTION_VALUE ->
@@ -99,7 +102,10 @@ public final class StreamEntries {
         }
     }
 
-    private static DecodedEntry append(AppendEvents message, boolean withIds) {
+    private static DecodedEntry append(AppendEvents message, int type) {
+        boolean withIds = type != EntryType.APPEND_EVENTS_VALUE;
+        IdKind idKind =
+                type == EntryType.APPEND_DISTINCT_EVENTS_VALUE ? IdKind.CONTENT : IdKind.GIVEN;
         require(message.getArrivalMillis() >= 0, "arrival_millis is out of range");
         require(message.getBlockBytesMax() > 0, "block_bytes_max must be positive");
         require(message.getStreamsCount() > 0, "the entry has no events");
@@ -117,7 +123,7 @@ public final class StreamEntries {
         }
         return new DecodedEntry(
                 new StreamOperation.Append(
-                        message.getArrivalMillis(), message.getBlockBytesMax(), batches),
+                        message.getArrivalMillis(), message.getBlockBytesMax(), batches, idKind),
                 WriteId.of(message.getWriteId()),
                 message.getRequestDigest());
     }

@@ -1,6 +1,7 @@
 package io.lynse.streams;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.model.IdKind;
 import io.lynse.model.BlockExpiry;
 import io.lynse.model.CollectionId;
 import io.lynse.model.LogSettings;
@@ -22,8 +23,9 @@ public sealed interface StreamOperation extends Operation {
      *
      * @param arrivalMillis when the request arrived, in Unix time
      * @param blockBytesMax the raw bytes at which a block is sealed
+     * @param idKind the kind of the ids, if the batches have any
      */
-    record Append(long arrivalMillis, long blockBytesMax, List<NamedBatch> batches)
+    record Append(long arrivalMillis, long blockBytesMax, List<NamedBatch> batches, IdKind idKind)
             implements StreamOperation {
         public Append {
             batches = List.copyOf(batches);

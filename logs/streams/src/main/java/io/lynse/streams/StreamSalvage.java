@@ -12,6 +12,7 @@ import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +75,8 @@ public final class StreamSalvage {
                                     manifest.lastSequence(),
                                     streams,
                                     manifest.eventIds(),
+                                    // A push of the lost events must store them.
+                                    ByteBuffer.allocate(0),
                                     manifest.erasureLsn()))
                     .finish();
             return losses;

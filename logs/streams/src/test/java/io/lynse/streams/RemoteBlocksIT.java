@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
 import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.IdKind;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.StateChecksum;
@@ -213,7 +214,8 @@ class RemoteBlocksIT {
                                     new Lsn(1),
                                     1,
                                     1,
-                                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))))
+                                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
+                                    IdKind.GIVEN)
                             .blocks()
                             .getFirst();
 

@@ -5,6 +5,7 @@ import static io.lynse.streams.TestStreams.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.IdKind;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.source.EventChunk;
@@ -133,7 +134,8 @@ class StreamDatasetIT {
                     new Lsn(lsn),
                     1,
                     Long.MAX_VALUE,
-                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))));
+                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
+                    IdKind.GIVEN);
             try (EventSnapshot snapshot = table.snapshot()) {
                 assertThat(snapshot.chunks("main", 0, 9, lsn - 1).size()).isOne();
             }
@@ -221,7 +223,8 @@ class StreamDatasetIT {
                     new Lsn(1),
                     1,
                     1,
-                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))));
+                    List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
+                    IdKind.GIVEN);
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
 
             table.expire(new Lsn(3), _ -> false, 0, Set.of());

@@ -146,8 +146,11 @@ public final class ClusterLogBackend
                                         Collectors.toList()));
         gate.requireForEntries(FormatLevel.STREAMS, partsByGroup.keySet(), deadline);
         boolean sendsIds =
-                ingest.parts().stream().anyMatch(IngestPart::hasIds)
-                        && gate.allowsEntries(FormatLevel.EVENT_IDS, partsByGroup.keySet());
+                ingest.parts().stream()
+                        .filter(IngestPart::hasIds)
+                        .map(part -> part.idKind().formatLevel())
+                        .distinct()
+                        .allMatch(level -> gate.allowsEntries(level, partsByGroup.keySet()));
         var entries =
                 new IngestEntries(
                         ingest,

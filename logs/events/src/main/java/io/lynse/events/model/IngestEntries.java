@@ -108,7 +108,7 @@ public final class IngestEntries {
         try {
             skipped =
                     log.append(
-                            withIds ? EntryType.APPEND_EVENTS_WITH_IDS : EntryType.APPEND_EVENTS,
+                            withIds ? part.idKind().entryType() : EntryType.APPEND_EVENTS,
                             entry(part, from, to, withIds));
         } catch (LynseException failed) {
             if (!(failed.error() instanceof LynseError.InvalidArgument(String field, String reason)

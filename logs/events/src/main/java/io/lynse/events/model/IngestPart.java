@@ -9,8 +9,9 @@ import java.util.List;
  *
  * @param shard the index of the shard group
  * @param number the position among the request's parts for this shard, from 0
+ * @param idKind the kind of the ids, if there are any
  */
-public record IngestPart(int shard, int number, List<StreamEvents> streams) {
+public record IngestPart(int shard, int number, List<StreamEvents> streams, IdKind idKind) {
     /**
      * The events of one stream.
      *
@@ -25,6 +26,10 @@ public record IngestPart(int shard, int number, List<StreamEvents> streams) {
 
     public IngestPart {
         streams = List.copyOf(streams);
+    }
+
+    public IngestPart(int shard, int number, List<StreamEvents> streams) {
+        this(shard, number, streams, IdKind.GIVEN);
     }
 
     public int events() {

@@ -127,7 +127,8 @@ public final class IngestReport {
                         new BatchId(part.shard(), part.number(), i));
                 kept.add(part.streams().get(i));
             }
-            if (!kept.isEmpty()) allowed.add(new IngestPart(part.shard(), part.number(), kept));
+            if (!kept.isEmpty())
+                allowed.add(new IngestPart(part.shard(), part.number(), kept, part.idKind()));
         }
         if (allowed.isEmpty()) return report;
         IngestReport stored = store.apply(allowed);

@@ -47,6 +47,7 @@ public final class StreamSnapshot implements EventSnapshot {
 
     private final SortedMap<String, List<EventBlock>> blocksByStream;
     private final ByteBuffer eventIds;
+    private final ByteBuffer contentIds;
     private final Lsn changedLsn;
     private final Lsn erasureLsn;
     private final long lastSequence;
@@ -57,6 +58,7 @@ public final class StreamSnapshot implements EventSnapshot {
     StreamSnapshot(
             SortedMap<String, List<EventBlock>> blocksByStream,
             ByteBuffer eventIds,
+            ByteBuffer contentIds,
             Lsn changedLsn,
             Lsn erasureLsn,
             long lastSequence,
@@ -64,6 +66,7 @@ public final class StreamSnapshot implements EventSnapshot {
             long revision) {
         this.blocksByStream = Collections.unmodifiableSortedMap(blocksByStream);
         this.eventIds = eventIds;
+        this.contentIds = contentIds;
         this.changedLsn = changedLsn;
         this.erasureLsn = erasureLsn;
         this.lastSequence = lastSequence;
@@ -81,9 +84,14 @@ public final class StreamSnapshot implements EventSnapshot {
         return blocksByStream;
     }
 
-    /** Returns the records of the {@link IdWindow}. */
+    /** Returns the records of the {@link IdWindow} of given ids. */
     public ByteBuffer eventIds() {
         return eventIds.duplicate();
+    }
+
+    /** Returns the records of the {@link IdWindow} of content ids. */
+    public ByteBuffer contentIds() {
+        return contentIds.duplicate();
     }
 
     /** See {@link StreamTable#changedLsn}. */
@@ -308,6 +316,7 @@ public final class StreamSnapshot implements EventSnapshot {
         // Without ids, the checksum must equal that of a build that does not support them.
         var ids = new CRC32C();
         ids.update(eventIds());
+        ids.update(contentIds());
         return new RowChecksum(events, sum + ids.getValue());
     }
 

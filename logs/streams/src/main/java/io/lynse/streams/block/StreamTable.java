@@ -2,6 +2,7 @@ package io.lynse.streams.block;
 
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.model.SkippedEvents;
@@ -53,6 +54,7 @@ public final class StreamTable implements AutoCloseable {
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private final IdWindow ids;
+    private final IdWindow contentIds;
     private Lsn changed;
     private Lsn erasure;
     private long lastSequence;
@@ -74,6 +76,10 @@ public final class StreamTable implements AutoCloseable {
         ids =
                 new IdWindow(
                         manifest == null ? ByteBuffer.allocate(0) : manifest.eventIds(),
+                        IdWindow.IDS_MAX);
+        contentIds =
+                new IdWindow(
+                        manifest == null ? ByteBuffer.allocate(0) : manifest.contentIds(),
                         IdWindow.IDS_MAX);
         if (manifest == null) return;
         lastSequence = manifest.lastSequence();
@@ -106,10 +112,15 @@ public final class StreamTable implements AutoCloseable {
 
     /** Applies the batches of one entry atomically, without the events that repeat an id. */
     public synchronized Appended append(
-            Lsn lsn, long arrivalMillis, long blockBytesMax, List<NamedBatch> batches) {
+            Lsn lsn,
+            long arrivalMillis,
+            long blockBytesMax,
+            List<NamedBatch> batches,
+            IdKind idKind) {
         requireOpen();
         sealBlocksOpenSince(arrivalMillis - BLOCK_AGE_MILLIS_MAX);
-        SkippedEvents skipped = ids.add(batches, arrivalMillis);
+        SkippedEvents skipped =
+                (idKind == IdKind.CONTENT ? contentIds : ids).add(batches, arrivalMillis);
         var appended = new ArrayList<EventBlock>();
         int start = 0;
         for (NamedBatch each : batches) {
@@ -202,6 +213,7 @@ public final class StreamTable implements AutoCloseable {
         synchronized (this) {
             expired = removeBlocks(isExpired);
             boolean droppedIds = ids.expire(idsBeforeMillis);
+            droppedIds |= contentIds.expire(idsBeforeMillis);
             boolean droppedStreams = removeEmptyStreams(lsn);
             List<EventBlock> open =
                     blocks().stream()
@@ -228,6 +240,7 @@ public final class StreamTable implements AutoCloseable {
             dropped = removeBlocks(block -> block.stream().equals(stream));
             expiredAhead.remove(stream);
             boolean invalidatedIds = ids.invalidate(stream);
+            invalidatedIds |= contentIds.invalidate(stream);
             if (removeEmptyStreams(lsn) || invalidatedIds) onEventsChanged(lsn);
             // Also without blocks, because the log can still have events that have expired.
             if (lastSequence > 0) requestErasure(lsn);
@@ -340,6 +353,8 @@ public final class StreamTable implements AutoCloseable {
             // Also if all blocks have expired. A suspended replica expires blocks ahead of this
             // entry, and would ignore every later deletion if its erasure LSN differed.
             if (lastSequence > 0) requestErasure(lsn);
+            // A push of deleted events must store them. The window cannot identify their ids.
+            contentIds.invalidate(stream);
             if (count == 0) return 0;
             emptied.forEach(block -> addBufferedBytes(-block.buffer().heapBytes()));
             if (remaining.isEmpty() && !expiredAhead.containsKey(stream)) streams.remove(stream);
@@ -456,6 +471,7 @@ public final class StreamTable implements AutoCloseable {
         return new StreamSnapshot(
                 new TreeMap<>(streams),
                 ids.records(),
+                contentIds.records(),
                 changed,
                 erasure,
                 lastSequence,

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] [id byte] erasureLsn
- *            crc32c(int)
+ *            [content id byte] crc32c(int)
  * stream   = name(length as a short, then ASCII) [block]
  * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment] [object]
  *            [deleted]
@@ -38,12 +38,14 @@ import java.util.stream.Stream;
  * deleted  = lsn rawBytes eventHash [distance or length of a run]
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it. Version 3 has no erasure LSN
- * and no deleted events, version 2 also has no ids, and version 1 also has no object lists. The
- * lowest sufficient version is written, so that older builds can open the manifest.
+ * Other numbers are longs. The checksum covers all bytes before it. Version 4 has no content ids,
+ * version 3 also has no erasure LSN and no deleted events, version 2 also has no ids, and version 1
+ * also has no object lists. The lowest sufficient version is written, so that older builds can open
+ * the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
  * @param eventIds the remaining bytes are the records that {@code IdWindow} describes
+ * @param contentIds the same for the window of content ids
  * @param erasureLsn the last entry that deleted events or dropped a stream, or {@link Lsn#NONE}
  */
 public record StreamManifest(
@@ -52,6 +54,7 @@ public record StreamManifest(
         long lastSequence,
         List<ListedStream> streams,
         ByteBuffer eventIds,
+        ByteBuffer contentIds,
         Lsn erasureLsn) {
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
@@ -86,6 +89,7 @@ public record StreamManifest(
     private static final int VERSION_REMOTE = 2;
     private static final int VERSION_IDS = 3;
     private static final int VERSION_ERASURE = 4;
+    private static final int VERSION_CONTENT_IDS = 5;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -103,6 +107,7 @@ public record StreamManifest(
         int version =
                 eventIds.hasRemaining() ? VERSION_IDS : hasRemote ? VERSION_REMOTE : VERSION_LOCAL;
         if (!erasureLsn.equals(Lsn.NONE)) version = VERSION_ERASURE;
+        if (contentIds.hasRemaining()) version = VERSION_CONTENT_IDS;
         out.writeInt(version);
         out.writeLong(generation);
         out.writeLong(lsn.value());
@@ -116,13 +121,16 @@ public record StreamManifest(
                 if (version >= VERSION_ERASURE) write(block.deleted, out);
             }
         }
-        if (version >= VERSION_IDS) {
-            out.writeInt(eventIds.remaining());
-            Channels.newChannel(bytes).write(eventIds.duplicate());
-        }
+        if (version >= VERSION_IDS) write(eventIds, out);
         if (version >= VERSION_ERASURE) out.writeLong(erasureLsn.value());
+        if (version >= VERSION_CONTENT_IDS) write(contentIds, out);
         out.writeInt(Checksums.crc32c(bytes.toByteArray(), 0, bytes.size()));
         return bytes.toByteArray();
+    }
+
+    private static void write(ByteBuffer ids, DataOutputStream out) throws IOException {
+        out.writeInt(ids.remaining());
+        Channels.newChannel(out).write(ids.duplicate());
     }
 
     private static void write(List<DeletedEvents> deleted, DataOutputStream out)
@@ -172,14 +180,14 @@ public record StreamManifest(
                 new DataInputStream(
                         new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
         int version = in.readInt();
-        if (version < VERSION_LOCAL || version > VERSION_ERASURE) {
+        if (version < VERSION_LOCAL || version > VERSION_CONTENT_IDS) {
             throw new StorageOpenException(
                     "the manifest "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports versions up to "
-                            + VERSION_ERASURE
+                            + VERSION_CONTENT_IDS
                             + "; run a newer version of Lynse");
         }
         long generation = in.readLong();
@@ -194,8 +202,15 @@ public record StreamManifest(
         }
         byte[] ids = in.readNBytes(version >= VERSION_IDS ? in.readInt() : 0);
         Lsn erasureLsn = version >= VERSION_ERASURE ? new Lsn(in.readLong()) : Lsn.NONE;
+        byte[] contentIds = in.readNBytes(version >= VERSION_CONTENT_IDS ? in.readInt() : 0);
         return new StreamManifest(
-                generation, lsn, lastSequence, streams, ByteBuffer.wrap(ids), erasureLsn);
+                generation,
+                lsn,
+                lastSequence,
+                streams,
+                ByteBuffer.wrap(ids),
+                ByteBuffer.wrap(contentIds),
+                erasureLsn);
     }
 
     private static ListedBlock readBlock(DataInputStream in, int version) throws IOException {

@@ -81,6 +81,7 @@ public final class EntryDecoder {
                 || known == EntryType.DELETE_EVENTS
                 || known == EntryType.REPLACE_REMOTE_BLOCK
                 || known == EntryType.APPEND_EVENTS_WITH_IDS
+                || known == EntryType.APPEND_DISTINCT_EVENTS
                 || known == EntryType.EXPIRE_BLOCKS
                 || known == EntryType.DROP_STREAM
                 || known == EntryType.APPLY_RETENTION
@@ -212,6 +213,7 @@ public final class EntryDecoder {
                     DELETE_EVENTS,
                     REPLACE_REMOTE_BLOCK,
                     APPEND_EVENTS_WITH_IDS,
+                    APPEND_DISTINCT_EVENTS,
                     EXPIRE_BLOCKS,
                     DROP_STREAM,
                     APPLY_RETENTION,
