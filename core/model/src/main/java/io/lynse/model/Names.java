@@ -42,6 +42,15 @@ public final class Names {
         return checkedAscii("stream", "stream name", name);
     }
 
+    /** Returns whether the text is a valid stream name, without trimming. */
+    public static boolean isStream(String text) {
+        try {
+            return stream(text).equals(text);
+        } catch (LynseException invalid) {
+            return false;
+        }
+    }
+
     /**
      * Returns the trimmed collection name.
      *

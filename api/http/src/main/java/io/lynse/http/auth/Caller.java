@@ -2,10 +2,13 @@ package io.lynse.http.auth;
 
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.routetable.Access;
+import io.lynse.query.api.NamePatterns;
 
 import org.slf4j.spi.LoggingEventBuilder;
 
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The sender of the HTTP request that the current thread serves. */
@@ -39,6 +42,14 @@ public final class Caller {
             throw new IllegalStateException(
                     "this thread serves no request; background work needs an unscoped backend");
         return CURRENT.get().grant.scope();
+    }
+
+    /** Limits the rest of the request to those of the given streams that the key can reach. */
+    public static void limitToStreams(List<String> streams) {
+        NamePatterns reachable = scope().names(KeyScope.Kind.STREAM).intersect(streams);
+        Caller caller = CURRENT.get();
+        caller.grant =
+                caller.grant.withScope(new KeyScope(Map.of(KeyScope.Kind.STREAM, reachable), null));
     }
 
     /** Returns the means to act as the current caller on another thread, during the request. */

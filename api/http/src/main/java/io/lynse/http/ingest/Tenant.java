@@ -1,15 +1,21 @@
 package io.lynse.http.ingest;
 
-import io.lynse.error.LynseException;
 import io.lynse.http.error.LogErrors;
 import io.lynse.ingest.EventOrigin;
 import io.lynse.model.Names;
+import io.lynse.query.api.NamePatterns;
 
 import jakarta.servlet.http.HttpServletRequest;
 
 import org.jspecify.annotations.Nullable;
 
-/** Maps Loki's tenant header to a stream, so that the events of two tenants are never mixed. */
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Maps Loki's tenant header to streams. A tenant id is the name of its stream. Other ids are
+ * refused, because any mapping to a valid name would be the name of another tenant too.
+ */
 public final class Tenant {
     public static final String HEADER = "X-Scope-OrgID";
 
@@ -18,24 +24,46 @@ public final class Tenant {
 
     private Tenant() {}
 
-    /** Returns the stream that the header names, or null. The name is not validated. */
-    public static @Nullable String stream(HttpServletRequest request) {
-        String tenant = request.getHeader(HEADER);
-        return tenant == null || tenant.isEmpty() || tenant.equals(NO_TENANT) ? null : tenant;
+    /**
+     * Returns the distinct streams that the header names, or an empty list without a tenant. An
+     * invalid header gets status 400.
+     */
+    public static List<String> streams(HttpServletRequest request) {
+        return parse(request.getHeader(HEADER));
+    }
+
+    static List<String> parse(@Nullable String header) {
+        if (header == null || header.isEmpty()) return List.of();
+        List<String> tenants = Stream.of(header.split("\\|", -1)).distinct().toList();
+        if (tenants.equals(List.of(NO_TENANT))) return List.of();
+        if (tenants.size() > NamePatterns.PATTERNS_MAX)
+            throw LogErrors.validation(
+                    HEADER + " may name at most " + NamePatterns.PATTERNS_MAX + " tenants.");
+        tenants.forEach(Tenant::validate);
+        return tenants;
+    }
+
+    private static void validate(String tenant) {
+        if (tenant.equals(NO_TENANT))
+            throw LogErrors.validation(
+                    HEADER
+                            + " cannot combine fake, which means no tenant, with tenants. Name the"
+                            + " stream instead, such as main.");
+        if (!Names.isStream(tenant))
+            throw LogErrors.validation(
+                    ("%s has the invalid tenant \"%.150s\". A tenant is a stream name: 1 to 128"
+                                    + " ASCII letters, digits, '.', '_' or '-', without '..'.")
+                            .formatted(HEADER, tenant));
     }
 
     /** Like {@link RequestOrigin#fromHeaders}, with the tenant as the stream. */
     public static EventOrigin origin(HttpServletRequest request) {
-        String tenant = stream(request);
-        if (tenant == null) return RequestOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
-        try {
-            var _ = Names.stream(tenant);
-        } catch (LynseException invalid) {
-            throw LogErrors.validation(
-                    HEADER + " selects the stream, so it must be one valid index name: " + tenant);
-        }
-        EventOrigin origin = RequestOrigin.fromHeaders(request, tenant);
-        if (!origin.stream().equals(tenant)) {
+        List<String> tenants = streams(request);
+        if (tenants.isEmpty()) return RequestOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
+        if (tenants.size() > 1)
+            throw LogErrors.validation(HEADER + " must name only one tenant in a push.");
+        EventOrigin origin = RequestOrigin.fromHeaders(request, tenants.getFirst());
+        if (!origin.stream().equals(tenants.getFirst())) {
             throw LogErrors.validation(
                     HEADER + " and X-Index name different streams. Send only one.");
         }

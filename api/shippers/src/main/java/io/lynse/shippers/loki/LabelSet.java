@@ -40,13 +40,22 @@ final class LabelSet {
                             + FieldExtractor.NAME_BYTES_MAX
                             + " bytes");
         }
-        String field = name.replace(PushedLabels.SEPARATOR, "_");
+        String field =
+                name.equals(PushedLabels.CLIENT_INDEX)
+                        ? name.replace('.', '_')
+                        : name.replace(PushedLabels.SEPARATOR, "_");
         values.put(RESERVED.contains(field) ? "extracted" + field : field, value);
         valueBytes += value.length();
         if (values.size() > NAMES_MAX || valueBytes > IngestLimits.LINE_BYTES_MAX) {
             throw new InvalidPushException(
                     "labels and metadata are each limited to " + NAMES_MAX + " names and 1 MiB");
         }
+    }
+
+    /** Moves the label {@code index} to the field that holds it if it does not name the stream. */
+    void keepIndexAsLabel() {
+        TextSlice index = values.remove(LogEvent.INDEX);
+        if (index != null) values.put(PushedLabels.CLIENT_INDEX, index);
     }
 
     SortedMap<String, TextSlice> values() {

@@ -33,7 +33,7 @@ final class LabelText {
         if (peek() < 0) return labels;
         expect('{');
         while (peek() != '}') {
-            String name = (peek() == '"' ? quoted() : bareName()).text();
+            String name = (atQuote() ? quoted() : bareName()).text();
             expect('=');
             labels.put(name, quoted());
             if (peek() != '}') expect(',');
@@ -49,15 +49,22 @@ final class LabelText {
         return new TextSlice(text, from, position - from).trim();
     }
 
+    private boolean atQuote() {
+        return "\"'`".indexOf(peek()) >= 0;
+    }
+
+    /** Reads a string in double or single quotes, or in backticks, which have no escapes. */
     private TextSlice quoted() {
-        expect('"');
+        char quote = atQuote() ? (char) peek() : '"';
+        expect(quote);
         var value = new ByteArrayOutputStream();
-        while (position < end && text[position] != '"') {
+        while (position < end && text[position] != quote) {
             byte next = text[position++];
             // Some libraries do not escape values, so a backslash that starts no escape is text.
-            if (next != '\\' || position == end || !readEscape(value)) value.write(next);
+            if (next != '\\' || quote == '`' || position == end || !readEscape(value))
+                value.write(next);
         }
-        expect('"');
+        expect(quote);
         return new TextSlice(value.toByteArray(), 0, value.size()).repair();
     }
 

@@ -51,7 +51,7 @@ public final class LokiPushProtocol implements ShipperProtocol {
     private void push(HttpServletRequest http, HttpServletResponse response) throws IOException {
         EventOrigin origin = Tenant.origin(http);
         IngestRequest request = ingest.begin(http, IngestProtocol.LOKI);
-        var events = new PushEvents(request, origin, Tenant.stream(http) != null);
+        var events = new PushEvents(request, origin, !Tenant.streams(http).isEmpty());
         try {
             if (ShipperProtocol.hasType(http, "application/json")) {
                 new PushJsonReader(events, request.parser()).read(request.readAll(true));
@@ -71,10 +71,10 @@ public final class LokiPushProtocol implements ShipperProtocol {
         }
         response.setIntHeader("X-Lynse-Refused", request.failed());
         // Loki responds with 400. winston-loki, which sends no User-Agent, repeats a batch after
-        // every error, and would store the valid entries again and again.
+        // every error, so its batch would grow without end.
         sendText(
                 response,
-                http.getHeader("User-Agent") == null ? 200 : 400,
+                http.getHeader("User-Agent") == null && request.accepted() > 0 ? 200 : 400,
                 "Entries stored: %d, refused: %d. Do not send the batch again. First refused %s"
                         .formatted(request.accepted(), request.failed(), request.firstFailure()));
     }

@@ -5,10 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lynse.events.extract.FieldExtractor;
 import io.lynse.events.extract.JsonSyntaxException;
 import io.lynse.events.model.FieldType;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.http.ingest.IngestRequest;
-import io.lynse.http.ingest.Tenant;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.ingest.EventOrigin;
 import io.lynse.ingest.IngestLimits;
@@ -46,6 +46,7 @@ final class PushEvents {
     private final IngestRequest request;
     private final EventOrigin defaults;
     private final boolean hasTenant;
+    private final EntryIds ids = new EntryIds();
     private SortedMap<String, TextSlice> labels = Collections.emptySortedMap();
     private Map<String, TextSlice> labelFields = Map.of();
     private EventOrigin origin;
@@ -62,6 +63,7 @@ final class PushEvents {
         this.defaults = defaults;
         this.hasTenant = hasTenant;
         origin = defaults;
+        request.setIdKind(IdKind.CONTENT);
     }
 
     ParsePacer pacer() {
@@ -80,22 +82,29 @@ final class PushEvents {
             labelFailure = null;
         } catch (InvalidPushException | JsonSyntaxException invalid) {
             labelFailure = "the labels are invalid: " + invalid.getMessage();
-        } catch (InvalidIndexException invalidIndex) {
-            labelFailure = "the label index is invalid: " + invalidIndex.reason();
         }
     }
 
-    private void setLabels(LabelSet pushed) throws InvalidIndexException {
+    private void setLabels(LabelSet pushed) {
+        TextSlice index = pushed.values().get(LogEvent.INDEX);
+        EventOrigin target = index == null || hasTenant ? defaults : selectedBy(index);
+        if (index != null && !index.text().equals(target.stream())) pushed.keepIndexAsLabel();
         labels = pushed.values();
         labelFields = fields(labels, PushedLabels.LABELS);
-        TextSlice index = labels.get(LogEvent.INDEX);
-        origin = withBuiltIns(index == null ? defaults : defaults.withIndex(index.text()), labels);
-        if (hasTenant && !origin.stream().equals(defaults.stream()))
-            throw new InvalidPushException(
-                    "index and " + Tenant.HEADER + " name different streams");
+        origin = withBuiltIns(target, labels);
+        ids.startStream(origin, labels);
         fallbackHost = null;
         for (String name : FALLBACK_HOSTS.reversed())
             fallbackHost = labels.getOrDefault(name, fallbackHost);
+    }
+
+    /** Returns the default origin if the label is not a valid stream name. */
+    private EventOrigin selectedBy(TextSlice index) {
+        try {
+            return defaults.withIndex(index.text());
+        } catch (InvalidIndexException notAStream) {
+            return defaults;
+        }
     }
 
     /** Adds an entry, or counts it as failed. */
@@ -139,7 +148,8 @@ final class PushEvents {
             set(event, LogEvent.HOST, fallbackHost);
         request.add(
                 entry.timeNanos() != 0 ? entry.timeNanos() : lineTime,
-                withBuiltIns(origin, metadata));
+                withBuiltIns(origin, metadata),
+                ids.of(entry));
     }
 
     /**

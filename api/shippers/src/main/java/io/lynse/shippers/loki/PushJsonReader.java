@@ -22,6 +22,7 @@ import java.util.Set;
  */
 final class PushJsonReader {
     private static final int NAME_BYTES_MAX = 16;
+    private static final String UNKNOWN_MEMBER = "";
     private static final TextSlice NO_LABELS = TextSlice.of("{}");
     private static final String ENTRY_SHAPE =
             "expected [timestamp, line] or [timestamp, line, metadata]";
@@ -54,14 +55,25 @@ final class PushJsonReader {
         TextSlice labels =
                 members.getOrDefault("stream", members.getOrDefault("labels", NO_LABELS));
         TextSlice list = members.getOrDefault("values", members.get("entries"));
-        if (list == null) throw new JsonSyntaxException("a stream has no member values");
+        if (list == null) {
+            // Go encodes an empty list as null. An unknown member could be a misspelled list.
+            if (!members.containsKey(UNKNOWN_MEMBER)) return;
+            throw new JsonSyntaxException("a stream has no member values");
+        }
         events.startStream(labels.length(), () -> labels(labels.repair().json()));
         var entries = json.open(list);
         entries.forEachElement(
                 () -> {
                     TextSlice entry = entries.nextValue();
+                    if (isNull(entry)) return;
                     events.addEntry(entry.length(), () -> entry(entry.repair()));
                 });
+    }
+
+    private static boolean isNull(TextSlice value) {
+        return value.bytes()[value.offset()] == 'n'
+                && value.trim().length() == 4
+                && value.trim().text().equals("null");
     }
 
     private PushEntry entry(TextSlice text) throws IOException {
@@ -115,7 +127,10 @@ final class PushJsonReader {
         return isNull ? TextSlice.of("") : TextSlice.of(json);
     }
 
-    /** Reads an object, and returns the JSON text of the wanted members. */
+    /**
+     * Reads an object, and returns the JSON text of the wanted members. The last other member has
+     * the name {@link #UNKNOWN_MEMBER}.
+     */
     private static Map<String, TextSlice> members(JsonOutline json, Set<String> wanted)
             throws IOException {
         var members = new HashMap<String, TextSlice>();
@@ -123,7 +138,8 @@ final class PushJsonReader {
                 member -> {
                     String name = member.textLength() > NAME_BYTES_MAX ? "" : member.name();
                     TextSlice value = json.nextValue();
-                    if (wanted.contains(name) && members.put(name, value) != null)
+                    if (!wanted.contains(name)) members.put(UNKNOWN_MEMBER, value);
+                    else if (members.put(name, value) != null)
                         throw new JsonSyntaxException("the member " + name + " is repeated");
                 });
         return members;

@@ -200,7 +200,7 @@ class LokiPushIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{a=b}", "{a=\"b", "{a=\"b\"", "{a!=\"b\"}", "{} x", "{index=\"a/b\"}"})
+    @ValueSource(strings = {"{a=b}", "{a=\"b", "{a=\"b\"", "{a!=\"b\"}", "{} x", "{a='b\"}"})
     void invalidLabelsAreRefusedWithOnlyTheirEntries(String labels) {
         var response = push(snappy(stream(labels).concat(stream("{}"))));
 
@@ -208,9 +208,11 @@ class LokiPushIT {
         assertThat(LOGS.events).hasSize(1);
     }
 
-    @Test
-    void aClientWithoutAUserAgentGetsNoErrorForAPartlyStoredBatch() throws IOException {
-        String body = json("", ENTRY, "[]");
+    @ParameterizedTest
+    @CsvSource({"true,200", "false,400"})
+    void aClientWithoutAUserAgentGetsAnErrorOnlyIfNothingIsStored(boolean partly, int status)
+            throws IOException {
+        String body = partly ? json("", ENTRY, "[]") : json("", "[]");
         String request =
                 "POST %s HTTP/1.0\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s"
                         .formatted(PUSH, JSON, body.length(), body);
@@ -220,7 +222,7 @@ class LokiPushIT {
 
             assertThat(socket.getInputStream().readAllBytes())
                     .asString(StandardCharsets.UTF_8)
-                    .startsWith("HTTP/1.1 200")
+                    .startsWith("HTTP/1.1 " + status)
                     .contains("X-Lynse-Refused: 1");
         }
     }
@@ -262,7 +264,15 @@ class LokiPushIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"team,'',team", "team,team,team", "fake,app,app", "team,app,", "a|b,'',"})
+    @CsvSource({
+        "team,'',team",
+        "team,team,team",
+        "fake,app,app",
+        "team,app,team",
+        "a|a,'',a",
+        "a|b,'',",
+        "a*,'',"
+    })
     void theTenantSelectsTheStream(String tenant, String index, @Nullable String stream) {
         var response =
                 LOGS.post(
@@ -277,6 +287,48 @@ class LokiPushIT {
         assertThat(LOGS.events)
                 .map(event -> event.get("index"))
                 .isEqualTo(Stream.ofNullable(stream).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fake,web logs,main,web logs",
+        "fake,a/b,main,a/b",
+        "fake,web,web,",
+        "team,web,team,web",
+        "team,team,team,"
+    })
+    void anIndexThatDoesNotNameTheStreamIsALabel(
+            String tenant, String index, String stream, @Nullable String label) {
+        LOGS.post(
+                PUSH,
+                json("'index':'" + index + "','label.index':'own'", ENTRY),
+                "Content-Type",
+                JSON,
+                "X-Scope-OrgID",
+                tenant);
+
+        Map<String, Object> event = LOGS.events.getFirst();
+        assertThat(event)
+                .containsEntry("index", stream)
+                .containsEntry("label_index", "own")
+                .containsEntry("_labels", (label == null ? "" : "label.index,") + "label_index");
+        assertThat(event.get("label.index")).isEqualTo(label);
+    }
+
+    @Test
+    void nullListsAndEntriesAreEmpty() {
+        String body =
+                "{'streams':[{'stream':{},'values':null},{'stream':{}},{'values':[null ,%s]}]}";
+
+        assertThat(push(body.formatted(ENTRY)).statusCode()).isEqualTo(204);
+        assertThat(LOGS.events).hasSize(1);
+    }
+
+    @Test
+    void labelValuesCanHaveSingleQuotesOrBackticks() {
+        push(snappy(stream("{a='\"x\\'', b=`\\n'`}")));
+
+        assertThat(LOGS.events.getFirst()).containsAllEntriesOf(Map.of("a", "\"x'", "b", "\\n'"));
     }
 
     @Test

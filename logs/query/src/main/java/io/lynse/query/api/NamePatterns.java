@@ -12,7 +12,7 @@ public record NamePatterns(List<StreamPattern> patterns) {
     public static final NamePatterns ALL = parse("*");
     public static final NamePatterns NONE = parse("");
 
-    private static final int PATTERNS_MAX = 100;
+    public static final int PATTERNS_MAX = 100;
 
     /** Sorts the patterns, so that their order does not affect equality. */
     public NamePatterns {
@@ -36,6 +36,16 @@ public record NamePatterns(List<StreamPattern> patterns) {
                 text.isEmpty()
                         ? List.of()
                         : Stream.of(text.split(",", -1)).map(StreamPattern::new).toList());
+    }
+
+    /** Returns the set of the given names that this set has. No name is read as a pattern. */
+    public NamePatterns intersect(List<String> names) {
+        return new NamePatterns(
+                names.stream()
+                        .filter(this::matches)
+                        .map(StreamPattern::new)
+                        .filter(StreamPattern::isName)
+                        .toList());
     }
 
     public boolean matches(String name) {

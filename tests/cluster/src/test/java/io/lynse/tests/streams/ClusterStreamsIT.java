@@ -157,6 +157,7 @@ class ClusterStreamsIT {
                                                 true,
                                                 Map.of())))
                 .containsOnly(201);
+        assertThat(via(leader, "pushed").push(0, 50).status()).isEqualTo(204);
         via(leader, "dropped").send(0, 100, null).orFail("ingest");
         StreamCoordinators.drop(standby.api(), "dropped").orFail("drop");
         via(leader, "dropped").send(100, 110, null).orFail("ingest");
@@ -177,6 +178,9 @@ class ClusterStreamsIT {
                                 ids.bulk("index", NumberedEvents.numbers(0, 100), true, Map.of())))
                 .containsOnly(200, 201);
         assertThat(ids.stored()).isEqualTo(NumberedEvents.numbers(0, 100));
+        NumberedEvents pushed = via(standby, "pushed");
+        assertThat(pushed.push(25, 100).status()).isEqualTo(204);
+        assertThat(pushed.stored()).isEqualTo(NumberedEvents.numbers(0, 100));
     }
 
     @Test

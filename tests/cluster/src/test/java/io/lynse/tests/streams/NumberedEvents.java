@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,19 @@ public record NumberedEvents(Api api, String stream) {
                 "/" + stream + "/_bulk",
                 headers,
                 body.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Like {@link #send}, in Loki's protocol. The number also determines the timestamp. */
+    public ApiResponse push(long from, long to) throws IOException {
+        var streams = new ArrayList<Object>();
+        for (long n = from; n < to; n++) {
+            List<String> entry = List.of(Long.toString(1_700_000_000_000_000_000L + n), "n=" + n);
+            streams.add(
+                    Map.of(
+                            "stream", Map.of("index", stream, "host", "web-" + n % HOSTS),
+                            "values", List.of(entry)));
+        }
+        return api.post("/loki/api/v1/push", Map.of("streams", streams));
     }
 
     /** Returns the status of each item of a bulk response. */
