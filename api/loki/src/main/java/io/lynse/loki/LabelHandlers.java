@@ -57,6 +57,7 @@ final class LabelHandlers {
                                 + " sourcetype by ?",
                         QueryArgument.field(PushedLabels.LABELS));
         var names = new TreeSet<String>();
+        if (TenantFilter.tenants().size() > 1) names.add(StoredLabel.TENANT);
         for (Map<String, Object> row : aggregate(request, selector(request), List.of(), commands)) {
             if (row.get(PushedLabels.LABELS) instanceof String pushed) {
                 names.addAll(StoredLabel.namesOfPushed(pushed));

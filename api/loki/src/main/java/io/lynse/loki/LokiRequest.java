@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
-import io.lynse.http.ingest.Tenant;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.http.running.RunningQuery;
@@ -67,12 +66,6 @@ final class LokiRequest {
     }
 
     static LokiRequest of(HttpServletRequest http) throws IOException {
-        if (Tenant.stream(http) != null)
-            throw LogErrors.validation(
-                    "queries do not support "
-                            + Tenant.HEADER
-                            + "; remove the header, and select the label index or use a key that is"
-                            + " limited to the stream");
         String encoded = Objects.requireNonNullElse(http.getQueryString(), "");
         if (http.getMethod().equals("POST")) encoded += "&" + readForm(http);
         var request = new LokiRequest(encoded, BodyFilter.memory(http), Instant.now());

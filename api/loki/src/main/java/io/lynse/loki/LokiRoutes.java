@@ -1,5 +1,6 @@
 package io.lynse.loki;
 
+import io.lynse.http.app.HttpApi;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.routetable.RouteSource;
 import io.lynse.query.api.LogQueries;
@@ -31,12 +32,20 @@ public class LokiRoutes {
 
     @Bean
     LokiQueries lokiQueries(LogQueries queries, QueryGate gate) {
-        return new LokiQueries(new LogQl(queries), gate);
+        return new LokiQueries(new LogQl(queries, TenantFilter::tenants), gate);
     }
 
     @Bean
     RouteSource unsupportedLokiRoutes() {
         return () -> List.of(UnsupportedRoutes.ROUTE);
+    }
+
+    @Bean
+    FilterRegistrationBean<Filter> lokiTenantFilter() {
+        var registration = new FilterRegistrationBean<Filter>(new TenantFilter());
+        registration.setOrder(HttpApi.FILTERS_END);
+        registration.addUrlPatterns(PREFIX + "*");
+        return registration;
     }
 
     /** Runs after the API key is checked. */

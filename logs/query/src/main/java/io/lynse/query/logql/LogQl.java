@@ -21,6 +21,7 @@ import io.lynse.query.logql.metric.Steps;
 import io.lynse.query.logql.pipeline.FieldOutput;
 import io.lynse.query.logql.pipeline.LabelFilter;
 import io.lynse.query.logql.syntax.LogQlParser;
+import io.lynse.query.logql.syntax.TenantSelectors;
 import io.lynse.query.syntax.TimeExpression;
 
 import java.time.Instant;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs LogQL by embedding it in a native query. A result is complete and exact, or the method
@@ -56,9 +58,19 @@ public final class LogQl {
     }
 
     private final LogQueries queries;
+    private final Supplier<List<String>> tenants;
 
     public LogQl(LogQueries queries) {
+        this(queries, List::of);
+    }
+
+    /**
+     * @param queries must see no stream but those of the tenants
+     * @param tenants returns the tenants of the query that the calling thread starts, if it has any
+     */
+    public LogQl(LogQueries queries, Supplier<List<String>> tenants) {
         this.queries = queries;
+        this.tenants = tenants;
     }
 
     /** Validates a query, and returns the type of its result. */
@@ -134,7 +146,7 @@ public final class LogQl {
         QueryBuilder points =
                 QueryBuilder.command(
                         "logql metric ? ? ? ?",
-                        string(query),
+                        embedded(query),
                         number(steps.startNanos()),
                         number(steps.endNanos()),
                         number(steps.stepNanos()));
@@ -177,7 +189,7 @@ public final class LogQl {
         }
         QueryBuilder events =
                 QueryBuilder.command(
-                        "logql fields ? ?", string(query), QueryArgument.strings(labels));
+                        "logql fields ? ?", embedded(query), QueryArgument.strings(labels));
         return run(events.pipe(commands), fromNanos, toNanos, sink, deadline);
     }
 
@@ -186,8 +198,12 @@ public final class LogQl {
         return new Labels((String) Objects.requireNonNull(row.get(STREAM))).toMap();
     }
 
-    private static QueryBuilder entriesOf(String query) {
-        return QueryBuilder.command("logql entries ?", string(query));
+    private QueryArgument embedded(String query) {
+        return string(TenantSelectors.add(query, tenants.get()));
+    }
+
+    private QueryBuilder entriesOf(String query) {
+        return QueryBuilder.command("logql entries ?", embedded(query));
     }
 
     private QueryOutcome run(

@@ -409,7 +409,7 @@ abstract class LokiApiContract {
                         .send(
                                 "GET",
                                 LokiClient.PREFIX + "labels",
-                                Map.of("X-Scope-OrgID", "team"),
+                                Map.of("X-Scope-OrgID", "team*"),
                                 new byte[0]),
                 400,
                 "X-Scope-OrgID");

@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import io.lynse.query.budget.Regexes;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Quantities;
+import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.logql.metric.Grouping;
 import io.lynse.query.logql.metric.MetricExpr;
 import io.lynse.query.logql.metric.RangeFunction;
@@ -91,6 +92,8 @@ final class SelectionParser {
             in.expect("{");
             if (!in.at("}")) selector = in.list(",", () -> matcher(in.name()));
             in.expect("}");
+            if (selector.stream().anyMatch(each -> each.name().equals(StoredLabel.TENANT)))
+                in.context().newSyntax().run();
         }
         readSteps();
         if (hasRange && rangeNanos == 0 && in.take("[")) {
