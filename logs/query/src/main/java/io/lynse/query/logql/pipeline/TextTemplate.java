@@ -1,59 +1,43 @@
 package io.lynse.query.logql.pipeline;
 
 import io.lynse.query.logql.label.LabeledLine;
+import io.lynse.query.logql.template.GoTemplate;
+import io.lynse.query.logql.template.TemplateException;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Function;
-import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** A Go template whose actions only insert a label or the line. */
-public record TextTemplate(List<Function<LabeledLine, String>> parts)
+/**
+ * The template of {@code line_format}, or of one assignment in {@code label_format}.
+ *
+ * @param now the start of the query, if the template needs it
+ * @param onlyInserts whether each action inserts a label or the line, as release 0.3.0 requires
+ */
+public record TextTemplate(GoTemplate template, Instant now, boolean onlyInserts)
         implements FormatStep.LabelSource {
-    private static final Pattern ACTION =
-            Pattern.compile("\\{\\{(-\\s)?\\s*+(?:\\.([A-Za-z_]\\w*+)|__line__)(\\s++-|\\s*+)}}");
-    private static final int QUOTED_CHARS_MAX = 60;
+    private static final Pattern INSERTION =
+            Pattern.compile("\\{\\{(?:-\\s)?\\s*+(?:\\.[A-Za-z_]\\w*+|__line__)(?:\\s++-|\\s*+)}}");
 
-    /** Throws IllegalArgumentException for any other action. */
-    public static TextTemplate parse(String text) {
-        var parts = new ArrayList<Function<LabeledLine, String>>();
-        Matcher action = ACTION.matcher(text);
-        int at = 0;
-        for (int open = text.indexOf("{{"); open >= 0; open = text.indexOf("{{", at)) {
-            if (!action.region(open, text.length()).lookingAt())
-                throw unsupported(text.substring(open));
-            String before =
-                    action.group(1) == null
-                            ? text.substring(at, open)
-                            : text.substring(at, open).stripTrailing();
-            String label = action.group(2);
-            parts.add(_ -> before);
-            parts.add(label == null ? LabeledLine::line : line -> line.get(label));
-            at = action.end();
-            if (action.group(3).endsWith("-"))
-                at = text.length() - text.substring(at).stripLeading().length();
-        }
-        String rest = text.substring(at);
-        parts.add(_ -> rest);
-        return new TextTemplate(List.copyOf(parts));
+    /** Throws IllegalArgumentException for text that is invalid or not supported. */
+    public static TextTemplate parse(String text, Supplier<Instant> queryStart) {
+        GoTemplate template = GoTemplate.parseForLines(text);
+        return new TextTemplate(
+                template,
+                template.readsClock() ? queryStart.get() : Instant.EPOCH,
+                !INSERTION.matcher(text).replaceAll("").contains("{{"));
     }
 
-    private static IllegalArgumentException unsupported(String text) {
-        int end = text.contains("}}") ? text.indexOf("}}") + 2 : text.length();
-        return new IllegalArgumentException(
-                "the template action "
-                        + text.substring(0, Math.min(end, QUOTED_CHARS_MAX))
-                        + " is not supported, only {{.label}} and {{__line__}} are");
+    /** Returns null if the template can read any label. */
+    @Nullable Set<String> labelsRead() {
+        return template.rootFields();
     }
 
+    /** Throws {@link TemplateException} if the template fails on this line. */
     String render(LabeledLine line) {
-        var text = new StringBuilder();
-        for (Function<LabeledLine, String> part : parts) {
-            String value = part.apply(line);
-            line.charge(value.length());
-            text.append(value);
-        }
-        return text.toString();
+        return template.render(line, now);
     }
 }

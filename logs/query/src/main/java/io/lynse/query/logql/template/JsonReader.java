@@ -53,7 +53,7 @@ final class JsonReader {
         if (failed) return Values.Nil.MEMBER;
         at = number.end();
         double value = Double.parseDouble(number.group());
-        return depth == 0 && !Double.isFinite(value) ? Values.Nil.MEMBER : Double.valueOf(value);
+        return Double.isFinite(value) ? Double.valueOf(value) : Values.Nil.MEMBER;
     }
 
     private static int deeper(int depth) {

@@ -9,8 +9,7 @@ import static java.util.Map.entry;
 
 import io.lynse.query.logql.label.Quantities;
 import io.lynse.query.logql.template.text.Numerals;
-
-import org.jspecify.annotations.Nullable;
+import io.lynse.query.logql.template.time.Durations;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -28,18 +27,13 @@ final class MathFunctions {
     private static final int DIGITS_MAX = 2_000;
 
     private static final TemplateFunction SECONDS =
-            TemplateFunction.of(
-                    call -> required(Quantities.seconds(call.string(0)), "duration"), STRING);
+            TemplateFunction.of(call -> seconds(call.string(0)), STRING);
 
     static final Map<String, TemplateFunction> ALL =
             Map.ofEntries(
                     entry("int", TemplateFunction.of(call -> toInteger(call.get(0)), ANY)),
                     entry("float64", TemplateFunction.of(call -> toFloat(call.get(0)), ANY)),
-                    entry(
-                            "bytes",
-                            TemplateFunction.of(
-                                    call -> required(Quantities.bytes(call.string(0)), "size"),
-                                    STRING)),
+                    entry("bytes", TemplateFunction.of(call -> bytes(call.string(0)), STRING)),
                     entry("duration", SECONDS),
                     entry("duration_seconds", SECONDS),
                     entry("add", TemplateFunction.of(integers(Long::sum)).andMore(ANY)),
@@ -91,9 +85,21 @@ final class MathFunctions {
 
     private MathFunctions() {}
 
-    private static double required(@Nullable Double value, String kind) {
-        if (value == null) throw new TemplateException("the argument is not a " + kind);
-        return value;
+    /** Go's durations have no days, weeks or years. */
+    private static double seconds(String text) {
+        Long nanos =
+                text.chars().anyMatch(unit -> "dwy".indexOf(unit) >= 0)
+                        ? null
+                        : Quantities.nanos(text);
+        if (nanos == null) throw new TemplateException("the argument is not a duration");
+        return Durations.in(nanos, 1_000_000_000);
+    }
+
+    private static double bytes(String text) {
+        Double bytes = Quantities.bytes(text.stripTrailing());
+        if (bytes == null || bytes >= 0x1p64)
+            throw new TemplateException("the argument is not a size");
+        return bytes;
     }
 
     private static long toInteger(Object value) {

@@ -27,7 +27,7 @@ final class ValuePrinter {
     static void print(Object value, Directive directive, TextBuffer out) {
         out.evaluation()
                 .count(QueryWork.ITEM_STEPS + (value instanceof String text ? text.length() : 0));
-        if (directive.verb() == 'T') {
+        if (directive.verb() == 'T' && !(value instanceof Values.Nil)) {
             string(Values.typeName(value), directive, out);
         } else if (!tryPrint(value, directive, out)) {
             out.add("%!").addCodePoint(directive.verb()).add("(").add(Values.typeName(value));
@@ -62,7 +62,7 @@ final class ValuePrinter {
                 directive.pad(truth.toString(), out);
             }
             case Values.Nil _ -> {
-                if (!directive.isOneOf("v")) return false;
+                if (!directive.isOneOf("vT")) return false;
                 directive.pad("<nil>", out);
             }
             case Long number -> {
@@ -80,7 +80,7 @@ final class ValuePrinter {
                     return NumberPrinter.tryPrint(
                             number.value(),
                             new Directive(
-                                    directive.flags(),
+                                    directive.flags().replace("+", ""),
                                     directive.width(),
                                     directive.precision(),
                                     'x'),
