@@ -326,7 +326,7 @@ class LogQlTest {
                     {} |~ "\\d" → INVALID_QUERY → position 8
                     {} |= ip("localhost") → INVALID_QUERY → ip()
                     {} | distinct a → UNSUPPORTED_COMMAND → distinct
-                    {} | line_format "{{ .a | upper }}" → INVALID_QUERY → upper
+                    {} | line_format "{{ .a | shuffle }}" → INVALID_QUERY → shuffle
                     {} | a="1" or b="2", → INVALID_QUERY → position 21
                     {} | a > "1" → INVALID_QUERY → position 10
                     {} | pattern "<a><b>" → INVALID_QUERY → position 14

@@ -6,6 +6,7 @@ import io.lynse.query.logql.label.LabeledLine;
 public enum LineError {
     JSON("JSONParserErr"),
     LOGFMT("LogfmtParserErr"),
+    TEMPLATE("TemplateFormatErr"),
     SAMPLE("SampleExtractionErr");
 
     private final String label;

@@ -230,8 +230,7 @@ final class SelectionParser {
         if (in.take("pattern")) return in.string(LinePattern::parser);
         if (in.take("unpack")) return new JsonParser.Packed(LabelDemand.ALL);
         if (in.take("decolorize")) return new FormatStep.Decolorize();
-        if (in.take("line_format"))
-            return new FormatStep.LineFormat(in.string(TextTemplate::parse));
+        if (in.take("line_format")) return new FormatStep.LineFormat(template());
         if (in.take("label_format")) return labelFormat();
         if (in.take("drop")) return new FormatStep.Drop(in.list(",", this::nameOrMatcher));
         if (in.take("keep")) return new FormatStep.Keep(in.list(",", this::nameOrMatcher));
@@ -273,6 +272,12 @@ final class SelectionParser {
         return new RegexpParser(regex);
     }
 
+    private TextTemplate template() {
+        TextTemplate template = in.string(text -> TextTemplate.parse(text, in.context().now()));
+        if (!template.onlyInserts()) in.context().newSyntax().run();
+        return template;
+    }
+
     private PipelineStep labelFormat() {
         var assignments = new LinkedHashMap<String, FormatStep.LabelSource>();
         do {
@@ -282,11 +287,7 @@ final class SelectionParser {
                 throw in.invalid(
                         start, "label_format cannot set a label twice, or set an error label");
             in.expect("=");
-            assignments.put(
-                    name,
-                    in.atString()
-                            ? in.string(TextTemplate::parse)
-                            : new FormatStep.Renamed(in.name()));
+            assignments.put(name, in.atString() ? template() : new FormatStep.Renamed(in.name()));
         } while (in.take(","));
         return new FormatStep.LabelFormat(assignments);
     }
