@@ -183,10 +183,6 @@ public final class Aggregation {
         return derivedKeys.get(key);
     }
 
-    boolean hasDerivedKeys() {
-        return !derivedKeys.isEmpty();
-    }
-
     @Nullable SeriesLimit seriesLimit() {
         return seriesLimit;
     }
@@ -255,8 +251,26 @@ public final class Aggregation {
 
     /** Returns null if the partial state depends on more than the values of stored fields. */
     @Nullable CountedFields countedFields() {
-        if (!inputs.isEmpty() || isTimechart() || hasDerivedKeys()) return null;
+        if (!inputs.isEmpty() || isTimechart() || !derivedKeys.isEmpty()) return null;
         return new CountedFields(keys, top == null ? keys.size() : top.by().size());
+    }
+
+    /**
+     * Returns whether the aggregation only counts and adds, so that each group has a small state.
+     */
+    public boolean onlyAdds() {
+        return !hasWildcards()
+                && inputs.stream()
+                        .map(Input::kind)
+                        .allMatch(
+                                kind ->
+                                        kind == AccumulatorKind.COUNT
+                                                || kind == AccumulatorKind.SUM);
+    }
+
+    /** Returns the time buckets of the first key, or null if it is not a time. */
+    public @Nullable Span span() {
+        return span;
     }
 
     List<String> keys() {

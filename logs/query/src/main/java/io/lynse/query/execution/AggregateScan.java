@@ -24,21 +24,33 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Computes the partial states of one aggregation on a shard. Each thread fills its own table. */
 final class AggregateScan {
+    /**
+     * A {@link CountingQuery} can read lines, so its counts are cached for slices of this many
+     * sequence numbers. Several threads can then share a segment.
+     */
+    private static final int SLICE_SEQUENCES = 1 << 16;
 
-    /** One chunk, or all chunks of a segment if {@code counts} is not null. */
+    /** One chunk, or several chunks of a segment if {@code counts} is not null. */
     private record Task(List<StreamChunk> chunks, SegmentCounts.@Nullable Key counts) {}
 
     private final Aggregation aggregation;
     private final EventSelection selection;
+    private final @Nullable CountingQuery countingQuery;
     private final EventRange range;
     private final SegmentCounts counts;
     private final QueryBudget budget;
     private final List<GroupTable> tables = new ArrayList<>();
     private final AtomicLong scanned = new AtomicLong();
 
-    AggregateScan(QueryPlan plan, EventRange range, SegmentCounts counts, QueryBudget budget) {
+    AggregateScan(
+            ShardRequest.Scope scope,
+            QueryPlan plan,
+            EventRange range,
+            SegmentCounts counts,
+            QueryBudget budget) {
         aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
         selection = plan.selection();
+        countingQuery = CountingQuery.of(scope, aggregation);
         this.range = range;
         this.counts = counts;
         this.budget = budget;
@@ -54,7 +66,9 @@ final class AggregateScan {
         List<StreamChunk> unread =
                 summarized.acceptsSummaries() ? addSummaries(chunks, summarized) : chunks;
         return threads.<Task, byte[]>forEach(
-                tasks(unread, summarized.countedFields()),
+                countingQuery != null
+                        ? sliceTasks(unread, countingQuery)
+                        : tasks(unread, summarized.countedFields()),
                 budget,
                 () -> {
                     ChunkAggregator aggregator = newAggregator();
@@ -91,11 +105,34 @@ final class AggregateScan {
         if (fields == null) return tasks;
         bySegment.forEach(
                 (segment, inRange) -> {
-                    var key = new SegmentCounts.Key(segment, fields);
+                    var key = new SegmentCounts.FieldsKey(segment, fields);
                     if (inRange.size() == segment.chunkCount()
                             && !Arrays.equals(counts.get(key), SegmentCounts.TOO_MANY))
                         tasks.add(new Task(inRange, key));
                     else for (StreamChunk each : inRange) tasks.add(new Task(List.of(each), null));
+                });
+        return tasks;
+    }
+
+    private List<Task> sliceTasks(List<StreamChunk> chunks, CountingQuery query) {
+        record Slice(SegmentKey segment, long number) {}
+        var tasks = new ArrayList<Task>();
+        var bySlice = new LinkedHashMap<Slice, List<StreamChunk>>();
+        for (StreamChunk each : chunks) {
+            SegmentKey segment = each.chunk().segmentKey();
+            if (segment == null || !range.contains(each.chunk())) {
+                tasks.add(new Task(List.of(each), null));
+                continue;
+            }
+            var slice = new Slice(segment, each.chunk().firstSequence() / SLICE_SEQUENCES);
+            bySlice.computeIfAbsent(slice, _ -> new ArrayList<>()).add(each);
+        }
+        bySlice.forEach(
+                (slice, inRange) -> {
+                    List<Long> firstSequences =
+                            inRange.stream().map(each -> each.chunk().firstSequence()).toList();
+                    var key = new SegmentCounts.QueryKey(slice.segment, firstSequences, query);
+                    tasks.add(new Task(inRange, key));
                 });
         return tasks;
     }
@@ -114,7 +151,7 @@ final class AggregateScan {
         }
     }
 
-    /** Reads all chunks of a segment, and returns its entry for the {@link SegmentCounts}. */
+    /** Reads chunks of a segment, and returns their entry for the {@link SegmentCounts}. */
     private byte[] addSegment(List<StreamChunk> chunks, ChunkAggregator aggregator) {
         ChunkAggregator segment = newAggregator();
         boolean fits = true;

@@ -8,10 +8,13 @@ import io.lynse.query.source.SegmentKey;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * Keeps, for each segment, the number of events with each value of some fields. The first count by
  * these fields reads their columns. Later counts read no chunk of the segment, whatever their time
- * range, and also while the stream receives events. Thread-safe.
+ * range, and also while the stream receives events. It keeps the counts of LogQL queries in the
+ * same way. Thread-safe.
  */
 final class SegmentCounts {
     /** With more groups, merging the counts is about as slow as reading the columns. */
@@ -20,7 +23,28 @@ final class SegmentCounts {
     /** Replaces the counts of a segment that has too many groups. */
     static final byte[] TOO_MANY = {};
 
-    record Key(SegmentKey segment, CountedFields fields) {}
+    /** Identifies some events of a segment, and what is counted in them. */
+    sealed interface Key {
+        long heapBytes();
+    }
+
+    /** All events of a segment. */
+    record FieldsKey(SegmentKey segment, CountedFields fields) implements Key {
+        @Override
+        public long heapBytes() {
+            return QueryBudget.sizeOf(fields.keys());
+        }
+    }
+
+    /**
+     * @param chunks the first sequence number of each counted chunk
+     */
+    record QueryKey(SegmentKey segment, List<Long> chunks, CountingQuery query) implements Key {
+        @Override
+        public long heapBytes() {
+            return QueryBudget.sizeOf(chunks) + QueryBudget.sizeOf(query.text());
+        }
+    }
 
     private final LruCache<Key, byte[]> tables;
 
@@ -34,6 +58,6 @@ final class SegmentCounts {
     }
 
     void put(Key key, byte[] table) {
-        tables.offer(key, table, table.length + QueryBudget.sizeOf(key.fields.keys()));
+        tables.offer(key, table, table.length + key.heapBytes());
     }
 }

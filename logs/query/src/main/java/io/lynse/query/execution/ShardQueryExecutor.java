@@ -180,7 +180,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     private byte[] aggregate(ShardRequest.Scope scope, EventSnapshot snapshot, QueryBudget budget) {
         QueryPlan plan = scope.plan();
         EventRange range = EventRange.of(scope, Long.MAX_VALUE);
-        var scan = new AggregateScan(plan, range, segmentCounts, budget);
+        var scan = new AggregateScan(scope, plan, range, segmentCounts, budget);
         byte[] response = scan.run(range.chunks(snapshot, plan::readsStream), threads);
         scannedEvents.add(scan.scanned());
         return response;

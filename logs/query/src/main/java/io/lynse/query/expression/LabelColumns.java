@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Finds the stored fields of a chunk by the names of LogQL labels. A label is the field of the same
@@ -43,10 +44,22 @@ public final class LabelColumns {
         if (label.indexOf('_') < 0) return List.of(Row.resolveAlias(label));
         var fields = new ArrayList<>(fieldsBySpelling().getOrDefault(label, Set.of()));
         if (fields.remove(label)) fields.addFirst(label);
-        for (String field : fieldsBySpelling().getOrDefault("resource_" + label, Set.of())) {
-            if (field.startsWith("resource.")) fields.add(field);
-        }
+        fields.addAll(members("resource", label));
         return fields;
+    }
+
+    /** Is like {@link #fields}, and also finds any attribute of an OTLP scope or resource. */
+    public List<String> otlpFields(String label) {
+        return Stream.of(fields(label), members("scope", label), members("resource", label))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
+    private List<String> members(String parent, String label) {
+        return fieldsBySpelling().getOrDefault(parent + "_" + label, Set.of()).stream()
+                .filter(field -> field.startsWith(parent + "."))
+                .toList();
     }
 
     /** Is like {@link #fields}, but omits a name that the chunk does not store. */

@@ -87,14 +87,24 @@ record LogModel(String text, Function<Entry, Optional<Entry>> pipeline) {
         Condition extra =
                 matcher(
                         random,
-                        pick(random, "env", "env", "host", "level", "detected_level", "absent"));
+                        pick(
+                                random,
+                                "env",
+                                "env",
+                                "host",
+                                "level",
+                                "detected_level",
+                                "absent",
+                                "trace"));
         var query =
                 new LogModel(
-                        "{index=\"%s\", app=~\"%s\", %s}".formatted(index, apps, extra.text),
+                        "{index=\"%s\", service_name=~\"%s\", %s}"
+                                .formatted(index, apps, extra.text),
                         entry ->
                                 Optional.of(entry)
-                                        .filter(extra.test)
-                                        .filter(_ -> entry.label("app").matches(apps)));
+                                        // A selector does not see metadata.
+                                        .filter(_ -> extra.test.test(entry.with("trace", "")))
+                                        .filter(_ -> entry.label("service_name").matches(apps)));
         return random.nextBoolean() ? query : query.lineFilter(random);
     }
 
@@ -115,6 +125,13 @@ record LogModel(String text, Function<Entry, Optional<Entry>> pipeline) {
         return new Condition(
                 label + operator + quote(value, random),
                 entry -> test.test(entry.label(label)) != operator.startsWith("!"));
+    }
+
+    /** Unlike in a selector, an empty regular expression matches every value. */
+    private static Condition labelFilter(Random random, String label) {
+        Condition matcher = matcher(random, label);
+        if (!matcher.text.matches("\\w+[=!]~(``|\"\")")) return matcher;
+        return new Condition(matcher.text, _ -> matcher.text.contains("=~"));
     }
 
     private static String quote(String text, Random random) {
@@ -147,9 +164,9 @@ record LogModel(String text, Function<Entry, Optional<Entry>> pipeline) {
     }
 
     private LogModel textFilter(Random random) {
-        Condition first = matcher(random, pick(random, "method", "req_cost", "trace"));
+        Condition first = labelFilter(random, pick(random, "method", "req_cost", "trace"));
         if (random.nextBoolean()) return filter("| " + first.text, first.test);
-        Condition second = matcher(random, pick(random, "env", "method"));
+        Condition second = labelFilter(random, pick(random, "env", "method"));
         String operator = pick(random, " or ", " or ", " and ", ", ");
         return filter(
                 "| " + first.text + operator + second.text,
@@ -260,7 +277,10 @@ record LogModel(String text, Function<Entry, Optional<Entry>> pipeline) {
     }
 
     private static Entry extract(Entry entry, String name, String value) {
-        return entry.with(entry.labels().containsKey(name) ? name + "_extracted" : name, value);
+        // A parser replaces metadata. Only the lines of pushed entries have an index.
+        boolean collides =
+                entry.labels().containsKey(name) && !List.of("trace", "index").contains(name);
+        return entry.with(collides ? name + "_extracted" : name, value);
     }
 
     /** Returns a number, seconds or bytes, or NaN for any other text. */

@@ -135,9 +135,12 @@ final class LabelScheme {
                             ? ServiceName.ofPushed(labels)
                             : ServiceName.ofStored(stream, columns);
             default ->
-                    (inSelector ? isPushed() : !showsFields())
-                            ? LabelSource.ABSENT
-                            : LabelSource.ofFields(columns.fields(name));
+                    LabelSource.ofFields(
+                            switch (kind) {
+                                case PUSHED -> List.of();
+                                case OTLP -> inSelector ? List.of() : columns.otlpFields(name);
+                                case OTHER -> columns.fields(name);
+                            });
         };
     }
 }

@@ -36,6 +36,7 @@ public final class LabeledLine {
     public static final int LABEL_BYTES = 144;
 
     private static final int COMPUTED_CHARS_MAX = 8 << 20;
+    private static final String RESOURCE_PREFIX = "resource.";
 
     private final Row row;
     private final Map<String, String> parsed = new HashMap<>();
@@ -235,12 +236,21 @@ public final class LabeledLine {
                         (field, value) -> {
                             if (ChunkReader.isBuiltIn(field) || PushedLabels.isNameList(field))
                                 return;
-                            String name = LabelColumns.spelling(field);
+                            String name = shownName(field, Values.text(value));
                             if (!isField(name) || !showsStored(name)) return;
                             if (name.equals(field) || !fields.containsKey(name))
                                 fields.put(name, Values.text(value));
                         });
         return fields;
+    }
+
+    /** Loki shows a resource attribute without a prefix. The name must read the same value. */
+    private String shownName(String field, String value) {
+        if (scheme().isPushed() && field.startsWith(RESOURCE_PREFIX)) {
+            String name = LabelColumns.spelling(field.substring(RESOURCE_PREFIX.length()));
+            if (value.equals(stored(name, false))) return name;
+        }
+        return LabelColumns.spelling(field);
     }
 
     private Map<String, String> visibleValues(Collection<String> names) {
