@@ -202,6 +202,7 @@ final class OtlpEvents {
         if (record.attributes.get("service.name") instanceof String service)
             setIfPresent(event, LogEvent.SOURCE, service);
         setSeverity(event, record);
+        if (addsLabels) setIfPresent(event, "severity_text", record.severityText);
         setIfPresent(event, "event_name", record.eventName);
         setId(event, "trace_id", record.traceIdHex);
         setId(event, "span_id", record.spanIdHex);

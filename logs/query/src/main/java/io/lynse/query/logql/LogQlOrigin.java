@@ -43,6 +43,7 @@ public record LogQlOrigin(
     public static final String NAME = "logql";
 
     private static final Pattern START = Pattern.compile("\\| logql (?=entries|fields|metric)");
+    private static final Pattern STEPS = Pattern.compile("(?: -?\\d++){3}");
 
     /**
      * Returns null, and consumes nothing, if the query starts in another way.
@@ -57,6 +58,19 @@ public record LogQlOrigin(
         LogQlOrigin origin = text.keyword("metric") ? metric(text, subqueries) : events(text);
         if (!text.atEnd()) throw text.unexpected();
         return origin;
+    }
+
+    /**
+     * Returns the part of a query that decides how the shards count an event. Returns null if the
+     * query does not embed LogQL, or if the count depends on its times.
+     *
+     * @param hasBuckets whether the shards count by time buckets, and not by the panes of the steps
+     */
+    public static @Nullable String withoutTimes(String query, boolean hasBuckets) {
+        if (query.startsWith("| logql fields ")) return query;
+        if (!hasBuckets || !query.startsWith("| logql metric ")) return null;
+        int end = query.lastIndexOf('"') + 1;
+        return STEPS.matcher(query.substring(end)).matches() ? query.substring(0, end) : null;
     }
 
     private static LogQlOrigin events(Arguments text) {
