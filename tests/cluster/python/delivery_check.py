@@ -190,6 +190,8 @@ def check(folder: Path, node_count: int, programs: dict[str, str]) -> None:
         nodes[0] = Server(killed.name, folder, *killed.arguments).await_ready()
         await_none("every retry", lambda: [name for name, relay in relays.items() if relay.unanswered], shippers)
         await_none("all lines", lambda: incomplete_streams(nodes[0], LINES), shippers)
+        # Fluent Bit keeps a chunk until every output has accepted the response to it.
+        await_none("the last chunk", lambda: [chunk.name for chunk in (folder / "lib/fluent-bit").rglob("*.flb")], shippers)
     for number, delivery in enumerate(DELIVERIES):
         verify(delivery, nodes[number % node_count], programs["logcli"], since, written)
     for node in nodes:
