@@ -5,7 +5,7 @@ Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
-lifecycle-cluster.zip, indexes.zip or options.zip. The default is all of them.
+lifecycle-cluster.zip, indexes.zip, options.zip or logql-rules.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -1401,6 +1401,27 @@ def make_options(servers: Servers, archive: Path) -> None:
                                             "qdrant": qdrant, "exchanges": [*reads, search, alerts]})
 
 
+def make_logql_rules(servers: Servers, archive: Path) -> None:
+    """A disabled native rule, and an imported rule with every field that fires for as long as the fixture exists."""
+    rule = {"alert": "Größe: silent", "expr": 'absent_over_time({app="shop"}[1h])', "keep_firing_for": "3m",
+            "labels": {"owner": "{{ $labels.app }}-ops"}, "annotations": {"summary": "{{ $value | humanize }} 八"}}
+    group = {"name": "api", "interval": "1w", "query_offset": "5s", "limit": 9, "rules": [rule]}
+    request = {"files": {"shop.yaml": json.dumps({"groups": [group]})}, "stream": "app",
+               "external_labels": {"site": "oslo"}}
+    with HTTPServer((HOST, 0), UnavailableWebhook) as webhook:
+        threading.Thread(target=webhook.serve_forever, daemon=True).start()
+        start_log_node(servers, "--alerts-webhook-url", uri(webhook.server_port))
+        send(NODE_PORT, "/api/v1/alerts/rules/Disabled", {"query": "from app", "enabled": False}, method="PUT")
+        send(NODE_PORT, "/api/v1/alerts/import", request, method="PUT")
+        wait_until("the alert fires", lambda: metric(NODE_PORT, "lynse_alert_notifications_queued") == 1)
+        alerts = record_alert_rules()
+        nodes = {"node": graphless_node_state("node", NODE_PORT)}
+        servers.kill()
+        webhook.shutdown()
+    write_archive(servers.folder, archive, {"nodes": nodes, "firing_since": alerts.pop("firing_since"),
+                                            "import": request, "exchanges": [alerts]})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1408,7 +1429,7 @@ def main() -> None:
               "event-ids.zip": make_event_ids, "log-settings.zip": make_log_settings,
               "changes-node.zip": make_changes_node, "changes-cluster.zip": make_changes_cluster,
               "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster,
-              "indexes.zip": make_indexes, "options.zip": make_options,
+              "indexes.zip": make_indexes, "options.zip": make_options, "logql-rules.zip": make_logql_rules,
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):

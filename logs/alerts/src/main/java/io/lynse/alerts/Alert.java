@@ -1,23 +1,30 @@
 package io.lynse.alerts;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One group of a rule's result that meets the condition, or a failure of the rule.
+ * One group or series of a rule's result that meets the condition, or a failure of the rule.
  *
  * @param labels the identity of the alert
  * @param value the compared value in the last matching window; empty for a failure
  * @param sinceMillis the end of the window in which the alert became pending, or began to fire
+ * @param absentSinceMillis while only {@code keep_firing_for} holds the alert, the end of the first
+ *     window without it
  */
 public record Alert(
         Map<String, String> labels,
         Map<String, String> annotations,
         String value,
         boolean firing,
-        long sinceMillis) {
+        long sinceMillis,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long absentSinceMillis) {
     static final String NAME_LABEL = "alertname";
     static final String SUMMARY = "summary";
 
@@ -26,9 +33,18 @@ public record Alert(
         annotations = Collections.unmodifiableMap(new TreeMap<>(annotations));
     }
 
+    Alert(
+            Map<String, String> labels,
+            Map<String, String> annotations,
+            String value,
+            boolean firing,
+            long sinceMillis) {
+        this(labels, annotations, value, firing, sinceMillis, null);
+    }
+
     /** Returns an alert about the rule itself. The rule's labels route it to the same receiver. */
     static Alert about(AlertRule rule, String name, String summary, long sinceMillis) {
-        var labels = new HashMap<>(rule.labels());
+        var labels = new HashMap<>(rule.fixedLabels());
         labels.put(NAME_LABEL, name);
         labels.put("rule", rule.name());
         return new Alert(
@@ -40,7 +56,16 @@ public record Alert(
     }
 
     Alert withPhase(boolean fires, long millis) {
-        return new Alert(labels, annotations, value, fires, millis);
+        return new Alert(labels, annotations, value, fires, millis, absentSinceMillis);
+    }
+
+    Alert absentSince(long millis) {
+        return new Alert(labels, annotations, value, firing, sinceMillis, millis);
+    }
+
+    /** Returns the alert without the parts that can differ in each window. */
+    Alert withoutTexts() {
+        return new Alert(labels, Map.of(), "", firing, sinceMillis, absentSinceMillis);
     }
 
     /** Returns a key that differs each time the same labels begin to fire. */
@@ -49,14 +74,19 @@ public record Alert(
     }
 
     String fingerprint() {
+        return fingerprint(labels);
+    }
+
+    static String fingerprint(Map<String, String> labels) {
         var text = new StringBuilder();
-        labels.forEach(
-                (name, label) ->
-                        text.append(name)
-                                .append('=')
-                                .append(label.length())
-                                .append(':')
-                                .append(label));
+        new TreeMap<>(labels)
+                .forEach(
+                        (name, label) ->
+                                text.append(name)
+                                        .append('=')
+                                        .append(label.length())
+                                        .append(':')
+                                        .append(label));
         return AlertText.hash(text.toString());
     }
 }

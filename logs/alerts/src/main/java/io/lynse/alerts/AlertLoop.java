@@ -4,8 +4,9 @@ import io.lynse.backend.health.HealthReport;
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.maintenance.retention.AgreedTime;
 import io.lynse.model.Deadline;
-import io.lynse.query.api.LogQueries;
+import io.lynse.model.QueryControl;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.execution.DistributedQueries;
 import io.lynse.task.PeriodicTask;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -55,8 +57,14 @@ public final class AlertLoop implements AutoCloseable {
         Role role();
     }
 
+    /** Lists an evaluation among the running queries, so that an operator can see and cancel it. */
+    public interface QueryTracker {
+        List<Alert> track(AlertRule rule, Function<QueryControl, List<Alert>> evaluation);
+    }
+
     private final AlertStore store;
-    private final LogQueries queries;
+    private final DistributedQueries queries;
+    private final QueryTracker tracker;
     private final RoleSource roles;
     private final List<HttpDestination> destinations;
     private final RuleRunner.Services services;
@@ -71,13 +79,15 @@ public final class AlertLoop implements AutoCloseable {
 
     public AlertLoop(
             AlertStore store,
-            LogQueries queries,
+            DistributedQueries queries,
+            QueryTracker tracker,
             RoleSource roles,
             Supplier<AgreedTime> time,
             AlertSettings settings,
             MeterRegistry registry) {
         this.store = store;
         this.queries = queries;
+        this.tracker = tracker;
         this.roles = roles;
         this.destinations = HttpDestination.of(settings);
         var meters = new AlertMeters(registry);
@@ -178,11 +188,22 @@ public final class AlertLoop implements AutoCloseable {
                             + " query slots. Raise the intervals of slow rules.",
                     null);
         try {
-            return new RuleQuery(rule, queries)
-                    .matches(endMillis, active, Deadline.after(QUERY_TIMEOUT));
+            RuleQuery query = compile(rule);
+            return tracker.track(
+                    rule,
+                    control ->
+                            query.matches(
+                                    endMillis,
+                                    active,
+                                    Deadline.after(QUERY_TIMEOUT).controlledBy(control)));
         } finally {
             querySlots.release();
         }
+    }
+
+    /** Throws QueryException or LynseException if the query is invalid or does not fit the rule. */
+    public RuleQuery compile(AlertRule rule) {
+        return RuleQuery.of(rule, queries);
     }
 
     private long failingRules() {

@@ -23,11 +23,15 @@ import java.util.function.Consumer;
  * <p>Requests write the one object with all rules. The leader writes one state object per rule, and
  * the health summary. Each object is the JSON {@code {"version": 1, "content": ...}}. The content
  * has the components of its record in snake case, so renaming a component changes the format.
+ *
+ * <p>An object that contains a LogQL rule has version 2. Release 0.3.0 refuses that version, and so
+ * neither runs the rule as a native query nor drops it when it rewrites the object.
  */
 public final class AlertStore {
     static final int RULES_MAX = 200;
     private static final int RULES_BYTES_MAX = 512 << 10;
-    private static final int VERSION = 1;
+    private static final int NATIVE_VERSION = 1;
+    private static final int LOGQL_VERSION = 2;
     private static final String RULES = "alerts/rules";
     private static final String HEALTH = "alerts/health";
     private static final String STATE = "alerts/state/";
@@ -61,13 +65,7 @@ public final class AlertStore {
      * active.
      */
     public void put(AlertRule rule, long nowMillis, Deadline deadline) {
-        changeRules(
-                rules ->
-                        rules.merge(
-                                rule.name(),
-                                new SavedRule(rule, nowMillis),
-                                (old, next) -> old.rule().equals(rule) ? old : next),
-                deadline);
+        changeRules(rules -> SavedRule.put(rules, rule, nowMillis), deadline);
     }
 
     /** Deletes a rule, or throws NotFound. The leader then resolves its alerts. */
@@ -83,22 +81,44 @@ public final class AlertStore {
         return new LynseException(new LynseError.NotFound("alert rule", name));
     }
 
-    private void changeRules(Consumer<Map<String, SavedRule>> change, Deadline deadline) {
+    /**
+     * Changes any number of rules atomically.
+     *
+     * @param change can run more than once. If it throws, nothing changes.
+     */
+    public void changeRules(Consumer<Map<String, SavedRule>> change, Deadline deadline) {
         objects.update(
                 RULES,
                 stored -> {
                     Map<String, SavedRule> rules = decodeRules(stored);
                     change.accept(rules);
-                    if (rules.isEmpty()) return null;
-                    byte[] encoded = encode(rules.values());
-                    if (rules.size() <= RULES_MAX && encoded.length <= RULES_BYTES_MAX)
-                        return encoded;
-                    throw AlertRule.invalid(
-                            "rules",
-                            "are limited to %d, with %d KiB in total; delete some first"
-                                    .formatted(RULES_MAX, RULES_BYTES_MAX >> 10));
+                    return rules.isEmpty() ? null : encodeRules(rules);
                 },
                 deadline);
+    }
+
+    /** Throws if the rules exceed the limits of the store. */
+    public static void requireWithinLimits(Map<String, SavedRule> rules) {
+        var _ = encodeRules(rules);
+    }
+
+    private static byte[] encodeRules(Map<String, SavedRule> rules) {
+        int version =
+                rules.values().stream().mapToInt(AlertStore::version).max().orElse(NATIVE_VERSION);
+        byte[] encoded = encode(version, rules.values());
+        if (rules.size() <= RULES_MAX && encoded.length <= RULES_BYTES_MAX) return encoded;
+        throw AlertRule.invalid(
+                "rules",
+                "are limited to %d, with %d KiB in total, but there would be %d with %d KiB; delete some first"
+                        .formatted(
+                                RULES_MAX,
+                                RULES_BYTES_MAX >> 10,
+                                rules.size(),
+                                Math.ceilDiv(encoded.length, 1024)));
+    }
+
+    private static int version(@Nullable SavedRule saved) {
+        return saved == null || saved.rule().logql() == null ? NATIVE_VERSION : LOGQL_VERSION;
     }
 
     private static Map<String, SavedRule> decodeRules(byte @Nullable [] stored) {
@@ -124,7 +144,7 @@ public final class AlertStore {
                 stored -> {
                     matched.set(decode(stored, RuleState.class, RuleState.EMPTY).equals(expected));
                     if (!matched.get()) return stored;
-                    return next.finished() ? null : encode(next);
+                    return next.finished() ? null : encode(version(next.saved()), next);
                 },
                 deadline);
         return matched.get();
@@ -137,17 +157,20 @@ public final class AlertStore {
     /** Writes only if the summary has changed. */
     void publish(AlertHealth health, Deadline deadline) {
         objects.update(
-                HEALTH, _ -> health.equals(AlertHealth.HEALTHY) ? null : encode(health), deadline);
+                HEALTH,
+                _ -> health.equals(AlertHealth.HEALTHY) ? null : encode(NATIVE_VERSION, health),
+                deadline);
     }
 
-    private static byte[] encode(Object content) {
-        return JSON.writeValueAsBytes(new Envelope(VERSION, content));
+    private static byte[] encode(int version, Object content) {
+        return JSON.writeValueAsBytes(new Envelope(version, content));
     }
 
     private static <T> T decode(byte @Nullable [] stored, Class<T> type, T absent) {
         if (stored == null) return absent;
         JsonNode envelope = JSON.readTree(stored);
-        if (envelope.path("version").asInt(0) != VERSION)
+        int version = envelope.path("version").asInt(0);
+        if (version != NATIVE_VERSION && version != LOGQL_VERSION)
             throw new LynseException(
                     new LynseError.Conflict(
                             "a newer release wrote the alert rules; upgrade this node"));

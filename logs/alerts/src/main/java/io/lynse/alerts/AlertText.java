@@ -53,8 +53,12 @@ final class AlertText {
 
     /** A shortened value ends with a hash, so that different groups remain different alerts. */
     static String labelValue(String text) {
-        String suffix = text.length() > AlertRule.LABEL_CHARS_MAX ? hash(text) : "";
-        return abridge(text, AlertRule.LABEL_CHARS_MAX - suffix.length()) + suffix;
+        return labelValue(text, AlertRule.LABEL_CHARS_MAX);
+    }
+
+    static String labelValue(String text, int charsMax) {
+        String suffix = text.length() > charsMax ? hash(text) : "";
+        return abridge(text, charsMax - suffix.length()) + suffix;
     }
 
     /** Shortens a text, and replaces unpaired surrogates, which a receiver may reject. */

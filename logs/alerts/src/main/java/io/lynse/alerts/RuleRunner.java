@@ -160,7 +160,7 @@ final class RuleRunner {
             // Shippers were probably blocked too. Once queries work, allow time for their retries.
             var _ = query(state.latestEndMillis(now()));
             afterOutage = false;
-            pause(state.rule().delayMillis());
+            pause(state.rule().outageDelayMillis());
             return;
         }
         commitSkip(state.withBoundedBacklog(context()));

@@ -1,6 +1,7 @@
 package io.lynse.alerts;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import org.jspecify.annotations.Nullable;
 
@@ -157,15 +158,27 @@ record RuleState(
      */
     RuleState evaluated(List<Alert> matches, boolean lagging, Context context) {
         long end = nextEndMillis();
+        LogQlOptions options = rule().logql();
         var unclaimed = new LinkedHashMap<Map<String, String>, Alert>();
         matches.forEach(match -> unclaimed.put(match.labels(), match));
         var active = new ArrayList<Alert>();
         var notifications = new ArrayList<Notification>();
         for (Alert alert : alerts) {
             Alert match = unclaimed.remove(alert.labels());
-            if (match != null) active.add(match.withPhase(alert.firing(), alert.sinceMillis()));
-            else if (alert.firing()) notifications.add(context.resolved(alert, end));
+            if (match != null) {
+                active.add(match.withPhase(alert.firing(), alert.sinceMillis()));
+            } else if (alert.firing()) {
+                // The minimum matters only after the clock was set back.
+                long absentSince =
+                        Math.min(end, requireNonNullElse(alert.absentSinceMillis(), end));
+                if (options != null && end - absentSince < options.keepFiringForMillis())
+                    active.add(alert.absentSince(absentSince));
+                else notifications.add(context.resolved(alert, end));
+            }
         }
+        int count = active.size() + unclaimed.size();
+        if (options != null && options.limit() > 0 && count > options.limit())
+            return overLimit(options.limit(), context);
         unclaimed.values().stream().limit(ALERTS_MAX - active.size()).forEach(active::add);
         for (int i = 0; i < active.size(); i++) {
             Alert alert = active.get(i);
@@ -175,7 +188,7 @@ record RuleState(
         }
         RuleState next =
                 new RuleState(saved, end, active, failure, outbox).enqueue(notifications, context);
-        if (matches.size() > ALERTS_MAX)
+        if (count > ALERTS_MAX)
             return next.failed(
                     rule(),
                     "More than "
@@ -190,6 +203,24 @@ record RuleState(
                             + " window.",
                     context);
         return next.recovered(context);
+    }
+
+    /** As in Loki, a rule that exceeds its own limit has no alerts at all. */
+    private RuleState overLimit(int limit, Context context) {
+        long end = nextEndMillis();
+        List<Notification> resolutions =
+                alerts.stream()
+                        .filter(Alert::firing)
+                        .map(alert -> context.resolved(alert, end))
+                        .toList();
+        return new RuleState(saved, end, List.of(), failure, outbox)
+                .enqueue(resolutions, context)
+                .failed(
+                        rule(),
+                        "The rule has more alerts than its limit of "
+                                + limit
+                                + ", so it sends none.",
+                        context);
     }
 
     /** Records a failure. The cursor and the alerts stay as they are. */
@@ -241,15 +272,6 @@ record RuleState(
     }
 
     private List<Alert> phases() {
-        return alerts.stream()
-                .map(
-                        alert ->
-                                new Alert(
-                                        alert.labels(),
-                                        Map.of(),
-                                        "",
-                                        alert.firing(),
-                                        alert.sinceMillis()))
-                .toList();
+        return alerts.stream().map(Alert::withoutTexts).toList();
     }
 }

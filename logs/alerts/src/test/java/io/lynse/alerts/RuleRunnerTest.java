@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.lynse.backend.saved.SavedObjects;
@@ -360,8 +361,74 @@ class RuleRunnerTest {
                         .formatted(rule, alert));
         runUntil(20);
         assertThat(webhook.received).containsExactly("+a@0", "-a@10");
-        putObject("alerts/rules", 2, "[]");
+        putObject("alerts/rules", 3, "[]");
         assertThatThrownBy(() -> define(0, 0, true)).isInstanceOf(LynseException.class);
+    }
+
+    @Test
+    void keepFiringForBridgesAGapAndSurvivesAFailover() throws Exception {
+        defineLogQl(0, 30, 0);
+        hostsByEnd = end -> end == 10 || end == 40 ? List.of("a") : List.of();
+        runUntil(65);
+        failOverAt(66);
+        runUntil(130);
+        assertThat(webhook.received).containsExactly("+a@10", "-a@80");
+    }
+
+    @Test
+    void keepFiringForDoesNotHoldAPendingAlert() throws Exception {
+        defineLogQl(20, 60, 0);
+        hostsByEnd = end -> end == 20 || end > 40 ? List.of() : List.of("a");
+        runUntil(130);
+        assertThat(webhook.received).isEmpty();
+    }
+
+    @Test
+    void aRuleOverItsLimitHasNoAlertsAndCountsThoseThatItKeepsFiring() throws Exception {
+        defineLogQl(0, 60, 2);
+        hostsByEnd = end -> end < 20 ? List.of("a") : List.of("b", "c");
+        runUntil(25);
+        assertThat(webhook.received).containsExactly("+a@0", "-a@20", "+" + RuleState.FAILED);
+        runUntil(35);
+        assertThat(webhook.received).endsWith("+b@30", "+c@30", "-" + RuleState.FAILED);
+    }
+
+    @Test
+    void aNewLeaderWaitsForShippersAlthoughALogQlRuleHasNoDelay() throws Exception {
+        defineLogQl(0, 0, 0);
+        runUntil(5);
+        failOverAt(300);
+        runUntil(320);
+        burst(50, 50);
+        runUntil(340);
+        assertThat(webhook.received).containsExactly("+a@50", "-a@60");
+    }
+
+    @Test
+    void onlyObjectsWithALogQlRuleHaveTheSecondVersion() throws Exception {
+        burst(0, 1000);
+        defineLogQl(0, 0, 0);
+        runUntil(5);
+        assertThat(List.of(readObject("alerts/rules"), readObject("alerts/state/r")))
+                .allMatch(json -> json.startsWith("{\"version\":2,"));
+        define(0, 0, true);
+        runUntil(10);
+        assertThat(List.of(readObject("alerts/rules"), readObject("alerts/state/r")))
+                .allMatch(json -> json.startsWith("{\"version\":1,"))
+                .noneMatch(json -> json.contains("logql") || json.contains("absent_since"));
+    }
+
+    private String readObject(String key) {
+        return new String(requireNonNull(new SavedObjects(objects).read(key, DEADLINE)), UTF_8);
+    }
+
+    private void defineLogQl(long forSeconds, long keepFiringSeconds, int limit) {
+        var options = new LogQlOptions("A", null, keepFiringSeconds * 1000, limit, Map.of(), null);
+        store.put(
+                AlertRule.ofLogQl(
+                        "r", "x", 10_000, forSeconds * 1000, 0, Map.of(), Map.of(), true, options),
+                now * 1000,
+                DEADLINE);
     }
 
     private void putObject(String key, int version, String content) {

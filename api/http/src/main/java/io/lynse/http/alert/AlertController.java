@@ -1,9 +1,12 @@
 package io.lynse.http.alert;
 
+import static java.util.Objects.requireNonNull;
+
 import io.lynse.alerts.AlertLoop;
 import io.lynse.alerts.AlertRule;
 import io.lynse.alerts.AlertStore;
 import io.lynse.alerts.RuleQuery;
+import io.lynse.alerts.rulefile.RuleImport;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
@@ -16,7 +19,6 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.query.api.LogQueries;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -36,6 +38,8 @@ import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * Serves {@code /api/v1/alerts}. Every route requires {@code admin}, because a rule reads all
@@ -48,17 +52,26 @@ final class AlertController {
     private static final String ALERTS = "/api/v1/alerts";
     private static final String RULE = ALERTS + "/rules/{name}";
     private static final String TEST = ALERTS + "/test";
+    private static final String IMPORT = ALERTS + "/import";
 
     private final AlertStore store;
     private final AlertLoop loop;
-    private final LogQueries queries;
     private final QueryGate gate;
+    private final Consumer<Deadline> requireLogQlSupport;
 
-    AlertController(AlertStore store, AlertLoop loop, LogQueries queries, QueryGate gate) {
+    /**
+     * @param requireLogQlSupport throws if a process that can become the leader cannot read LogQL
+     *     rules
+     */
+    AlertController(
+            AlertStore store,
+            AlertLoop loop,
+            QueryGate gate,
+            Consumer<Deadline> requireLogQlSupport) {
         this.store = store;
         this.loop = loop;
-        this.queries = queries;
         this.gate = gate;
+        this.requireLogQlSupport = requireLogQlSupport;
     }
 
     @GetMapping(ALERTS)
@@ -95,9 +108,10 @@ final class AlertController {
             HttpServletResponse response)
             throws IOException {
         AlertRule rule = readRule(name, request, memory);
-        var _ = new RuleQuery(rule, queries);
+        var _ = loop.compile(rule);
+        if (rule.logql() != null) requireLogQlSupport.accept(deadline);
         store.put(rule, loop.nowMillis(), deadline);
-        audit("set_alert_rule", name).addKeyValue("enabled", rule.enabled()).log("audit");
+        auditSet(rule);
         LogEnvelope.send(
                 response,
                 Map.of(
@@ -107,6 +121,46 @@ final class AlertController {
                         AlertJson.rule(rule),
                         "destinations",
                         loop.destinations()));
+    }
+
+    /** Stores all rules of the files in one change, or none. */
+    @PutMapping(IMPORT)
+    @RoutePolicy(access = Access.ADMIN)
+    @Destructive(
+            members = {"files", "stream", "external_labels", "skip_refused", "prune", "dry_run"},
+            conditions = {"stream", "dry_run"})
+    void importFiles(
+            JsonObject body, RequestMemory memory, Deadline deadline, HttpServletResponse response)
+            throws IOException {
+        boolean dryRun = body.flag("dry_run", false);
+        var rules =
+                new RuleImport(
+                        ImportJson.readFiles(body, memory),
+                        ImportJson.readOptions(body),
+                        loop::compile);
+        RuleImport.Plan plan = rules.plan(store.rules(deadline));
+        if (!dryRun) {
+            plan.requireValid();
+            if (rules.hasRules()) requireLogQlSupport.accept(deadline);
+            plan = apply(rules, deadline);
+        }
+        LogEnvelope.send(response, ImportJson.result(plan, loop.destinations()));
+    }
+
+    private RuleImport.Plan apply(RuleImport rules, Deadline deadline) {
+        var applied = new AtomicReference<RuleImport.Plan>();
+        long now = loop.nowMillis();
+        store.changeRules(stored -> applied.set(rules.applyTo(stored, now)), deadline);
+        RuleImport.Plan plan = requireNonNull(applied.get());
+        for (RuleImport.Change change : plan.changes()) {
+            AlertRule rule = change.rule();
+            switch (change.action()) {
+                case CREATE, UPDATE -> auditSet(rule);
+                case DELETE -> audit("delete_alert_rule", rule.name()).log("audit");
+                case UNCHANGED, OBSOLETE -> {}
+            }
+        }
+        return plan;
     }
 
     @DeleteMapping(RULE)
@@ -126,7 +180,7 @@ final class AlertController {
             throws IOException {
         AlertRule rule = readRule("test", request, memory);
         long end = endMillis(new QueryParameters(request.getQueryString()).textOrNull("at"));
-        var query = new RuleQuery(rule, queries);
+        RuleQuery query = loop.compile(rule);
         LogEnvelope.send(
                 response,
                 AlertJson.preview(rule, end, gate.run(deadline -> query.preview(end, deadline))));
@@ -145,6 +199,10 @@ final class AlertController {
         return AlertJson.readRule(
                 name,
                 JsonObject.read(request.getInputStream(), request.getContentLengthLong(), memory));
+    }
+
+    private static void auditSet(AlertRule rule) {
+        audit("set_alert_rule", rule.name()).addKeyValue("enabled", rule.enabled()).log("audit");
     }
 
     private static LoggingEventBuilder audit(String action, String name) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.lynse.alerts.Alert;
 import io.lynse.alerts.AlertRule;
+import io.lynse.alerts.LogQlOptions;
 import io.lynse.alerts.RuleQuery;
 import io.lynse.alerts.RuleStatus;
 import io.lynse.http.codec.JsonObject;
@@ -22,6 +23,7 @@ import java.util.Map;
 
 /** The JSON form of rules and alerts in the API. */
 final class AlertJson {
+    private static final String LOGQL = "logql";
     private static final long WINDOW_MILLIS_DEFAULT = 300_000;
     private static final long INTERVAL_MILLIS_DEFAULT = 60_000;
     private static final long DELAY_MILLIS_DEFAULT = 30_000;
@@ -29,7 +31,54 @@ final class AlertJson {
     private AlertJson() {}
 
     static AlertRule readRule(String name, JsonObject body) {
+        return switch (requireNonNullElse(body.textOrNull("language"), "native")) {
+            case "native" -> readNativeRule(name, body);
+            case LOGQL -> readLogQlRule(name, body);
+            default -> throw LogErrors.validation("language must be native or logql");
+        };
+    }
+
+    private static AlertRule readLogQlRule(String name, JsonObject body) {
         body.allowOnly(
+                "language",
+                "query",
+                "alertname",
+                "stream",
+                "interval",
+                "for",
+                "keep_firing_for",
+                "delay",
+                "limit",
+                "labels",
+                "external_labels",
+                "annotations",
+                "namespace",
+                "group",
+                "enabled");
+        return AlertRule.ofLogQl(
+                name,
+                body.text("query"),
+                millis(body, "interval", INTERVAL_MILLIS_DEFAULT),
+                millis(body, "for", 0),
+                millis(body, "delay", DELAY_MILLIS_DEFAULT),
+                texts(body, "labels"),
+                texts(body, "annotations"),
+                body.flag("enabled", true),
+                new LogQlOptions(
+                        requireNonNullElse(body.textOrNull("alertname"), name),
+                        body.textOrNull("stream"),
+                        millis(body, "keep_firing_for", 0),
+                        body.nonNegativeInt("limit", 0),
+                        texts(body, "external_labels"),
+                        body.has("namespace") || body.has("group")
+                                ? new LogQlOptions.Origin(
+                                        body.text("namespace"), body.text("group"))
+                                : null));
+    }
+
+    private static AlertRule readNativeRule(String name, JsonObject body) {
+        body.allowOnly(
+                "language",
                 "query",
                 "condition",
                 "group_by",
@@ -66,7 +115,7 @@ final class AlertJson {
         }
     }
 
-    private static Map<String, String> texts(JsonObject body, String field) {
+    static Map<String, String> texts(JsonObject body, String field) {
         var texts = new HashMap<String, String>();
         Map<String, @Nullable Object> given = body.objectOrNull(field);
         if (given == null) return texts;
@@ -82,9 +131,13 @@ final class AlertJson {
     static Map<String, Object> rule(AlertRule rule) {
         var json = new LinkedHashMap<String, Object>();
         json.put("query", rule.query());
-        json.put("condition", rule.condition());
-        json.put("group_by", rule.groupBy());
-        json.put("window", duration(rule.windowMillis()));
+        if (rule.logql() != null) {
+            putOptions(rule.logql(), json);
+        } else {
+            json.put("condition", rule.condition());
+            json.put("group_by", rule.groupBy());
+            json.put("window", duration(rule.windowMillis()));
+        }
         json.put("interval", duration(rule.intervalMillis()));
         json.put("for", duration(rule.forMillis()));
         json.put("delay", duration(rule.delayMillis()));
@@ -92,6 +145,18 @@ final class AlertJson {
         json.put("annotations", rule.annotations());
         json.put("enabled", rule.enabled());
         return json;
+    }
+
+    private static void putOptions(LogQlOptions options, Map<String, Object> json) {
+        json.put("language", LOGQL);
+        json.put("alertname", options.alertName());
+        if (options.stream() != null) json.put("stream", options.stream());
+        json.put("keep_firing_for", duration(options.keepFiringForMillis()));
+        json.put("limit", options.limit());
+        json.put("external_labels", options.externalLabels());
+        if (options.origin() == null) return;
+        json.put("namespace", options.origin().namespace());
+        json.put("group", options.origin().group());
     }
 
     private static String duration(long millis) {
@@ -114,9 +179,10 @@ final class AlertJson {
 
     static Map<String, Object> preview(AlertRule rule, long endMillis, RuleQuery.Result result) {
         var json = new LinkedHashMap<String, Object>();
-        json.put("from", Instant.ofEpochMilli(endMillis - rule.windowMillis()));
+        if (rule.logql() == null)
+            json.put("from", Instant.ofEpochMilli(endMillis - rule.windowMillis()));
         json.put("to", Instant.ofEpochMilli(endMillis));
-        json.put("scanned", result.outcome().scanned());
+        json.put("scanned", result.scanned());
         json.put(
                 "matches",
                 result.matches().stream()
@@ -124,11 +190,7 @@ final class AlertJson {
                         .map(AlertJson::match)
                         .toList());
         json.put("has_more", result.matches().size() > RuleStatus.ALERTS_MAX);
-        json.put(
-                "hints",
-                result.outcome().hints().stream()
-                        .map(hint -> hint.message() + " " + hint.suggestion())
-                        .toList());
+        json.put("hints", result.hints());
         return json;
     }
 

@@ -2,11 +2,14 @@ package io.lynse.http.alert;
 
 import io.lynse.alerts.AlertLoop;
 import io.lynse.alerts.AlertStore;
+import io.lynse.backend.Backend;
 import io.lynse.backend.saved.SavedObjects;
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.http.logs.QueryGate;
+import io.lynse.http.running.QueryRegistry;
 import io.lynse.maintenance.retention.LogSettingsService;
-import io.lynse.query.api.LogQueries;
+import io.lynse.model.FormatLevel;
+import io.lynse.query.execution.DistributedQueries;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -28,12 +31,18 @@ public class AlertRoutes {
     @Bean(initMethod = "start")
     AlertLoop alertLoop(
             AlertStore store,
-            @Qualifier("unscopedLogQueries") LogQueries queries,
+            @Qualifier("unscopedLogQueries") DistributedQueries queries,
+            QueryRegistry running,
             AlertLoop.RoleSource roles,
             LogSettingsService clocks,
             AlertSettings settings,
             MeterRegistry registry) {
-        return new AlertLoop(store, queries, roles, clocks::agreedTime, settings, registry);
+        AlertLoop.QueryTracker tracker =
+                (rule, evaluation) ->
+                        running.runBackground(
+                                "(alerts)", "alert rule " + rule.name(), rule.query(), evaluation);
+        return new AlertLoop(
+                store, queries, tracker, roles, clocks::agreedTime, settings, registry);
     }
 
     /** Stops the rules before the node drains, which would make their queries fail. */
@@ -44,7 +53,13 @@ public class AlertRoutes {
 
     @Bean
     AlertController alertController(
-            AlertStore store, AlertLoop loop, LogQueries queries, QueryGate gate) {
-        return new AlertController(store, loop, queries, gate);
+            AlertStore store, AlertLoop loop, QueryGate gate, Backend backend) {
+        return new AlertController(
+                store,
+                loop,
+                gate,
+                deadline ->
+                        backend.catalog()
+                                .requireFormatLevel(FormatLevel.LOGQL_TEMPLATES, deadline));
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.http.running;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.auth.KeyQuota;
+import io.lynse.model.QueryControl;
 import io.lynse.task.PeriodicTask;
 
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * The queries of every API that this process coordinates. The registry enforces the quota of
@@ -57,6 +59,27 @@ public final class QueryRegistry implements AutoCloseable {
                         });
         running.add(query);
         return query;
+    }
+
+    /**
+     * Runs a query that no client has sent, and lists it meanwhile.
+     *
+     * @param owner takes the place of the API key's name
+     * @param origin takes the place of the route
+     */
+    public <T> T runBackground(
+            String owner, String origin, String text, Function<QueryControl, T> work) {
+        RunningQuery query = register(owner, KeyQuota.NONE, "", origin, () -> false);
+        try {
+            return ScopedValue.where(RunningQuery.CURRENT, query)
+                    .call(
+                            () -> {
+                                RunningQuery.describe(QueryDetails.ofText(text));
+                                return work.apply(query.control());
+                            });
+        } finally {
+            query.release();
+        }
     }
 
     List<RunningQuery> queries() {

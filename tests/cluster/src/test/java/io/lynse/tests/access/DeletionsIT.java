@@ -86,6 +86,7 @@ class DeletionsIT {
             """
             /api/v1/query 'q': 'index=deletions | delete'
             /api/v1/query/stream 'q': '| makeresults | outputlookup users'
+            /api/v1/alerts/import 'files': {'deletions.yaml': 'groups: []'}, 'prune': true
             /cluster/set-retention 'retention': '1ms', 'confirm': true
             /delete ~, 'ids': [1]
             /compact ~

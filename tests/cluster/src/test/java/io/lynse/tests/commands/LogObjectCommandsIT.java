@@ -117,6 +117,45 @@ class LogObjectCommandsIT {
         assertThat(lynse.run("alerts", "list")).doesNotContain("CommandRule");
     }
 
+    @Test
+    void aRuleFileIsImportedDisabledAndPruned(@TempDir Path directory) throws IOException {
+        String query = "sum(count_over_time({index=\"" + STREAM + "\"}[1h])) > 100";
+        Path file = directory.resolve("commands.yaml");
+        String yaml =
+                "groups:\r\n"
+                        + "- name: g\r\n"
+                        + "  rules:\r\n"
+                        + "  - {alert: Größe, expr: '%1$s'}\r\n"
+                        + "  - {record: lines, expr: '%1$s'}\r\n";
+        Files.writeString(file, yaml.formatted(query), StandardCharsets.UTF_16);
+        lynse.runAndFail("alerts", "import", file.toString());
+        assertThat(lynse.run("alerts", "import", file.toString(), "--skip-refused", "--dry-run"))
+                .contains("create", "Größe");
+        assertThat(lynse.run("alerts", "list")).doesNotContain(query);
+
+        String created =
+                lynse.run("alerts", "import", file.toString(), "--skip-refused", "--format=json");
+        String name = Api.JSON.readTree(created).required("name").asString();
+        lynse.run("alerts", "disable", name);
+        assertThat(lynse.run("alerts", "import", file.toString(), "--skip-refused"))
+                .contains("unchanged");
+        assertThat(isEnabled(name)).isFalse();
+        assertThat(
+                        lynse.run(
+                                "alerts",
+                                "test",
+                                "--logql",
+                                "vector(7)",
+                                "--annotation=a=is {{ $value }}"))
+                .contains("a=is 7");
+
+        Files.writeString(file, "groups: []");
+        assertThat(lynse.run("alerts", "import", file.toString())).contains("obsolete");
+        assertThat(lynse.run("alerts", "list")).contains(name);
+        assertThat(lynse.run("alerts", "import", file.toString(), "--prune")).contains("delete");
+        assertThat(lynse.run("alerts", "list")).doesNotContain(name);
+    }
+
     private boolean isEnabled(String rule) {
         return Api.JSON
                 .readTree(lynse.run("alerts", "show", rule))

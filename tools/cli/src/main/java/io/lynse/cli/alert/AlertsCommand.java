@@ -1,5 +1,6 @@
 package io.lynse.cli.alert;
 
+import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,8 @@ import java.util.stream.Stream;
 @Command(name = "alerts", description = "Manages alert rules on log queries.")
 public final class AlertsCommand implements Runnable {
     private static final String NAME = "the name of the rule";
-    private static final String QUERY = "a log query without a time range";
+    private static final String QUERY =
+            "a log query without a time range, or a metric query with --logql";
     private static final String NO_DESTINATION =
             "No notifications are sent. Start the server with LYNSE_ALERTS_ALERTMANAGER_URL or"
                     + " LYNSE_ALERTS_WEBHOOK_URL.";
@@ -70,7 +73,7 @@ public final class AlertsCommand implements Runnable {
                     ObjectNode row = status.asObject().deepCopy().retain("name", "state");
                     row.put("alerts", status.path("alerts").size());
                     for (String field : List.of("condition", "window", "for", "query"))
-                        row.set(field, status.path("rule").path(field));
+                        row.put(field, status.path("rule").path(field).asString(""));
                     return row;
                 },
                 "No alert rules.");
@@ -163,6 +166,71 @@ public final class AlertsCommand implements Runnable {
         if (result.path("has_more").asBoolean())
             note("More groups meet the condition than a rule can have.");
         result.path("hints").forEach(hint -> note(hint.asString()));
+    }
+
+    @Command(
+            name = "import",
+            description = "Creates or updates rules from Loki's rule files, all or none.",
+            sortOptions = false)
+    void importFiles(
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "1..*",
+                            description = "a YAML file with rule groups")
+                    List<Path> files,
+            @Mixin ImportOptions options,
+            @Mixin FormatOption output,
+            @Mixin ConnectionOptions connection) {
+        Map<String, Object> body = options.body(subcommand(), files);
+        // Only the response to a dry run lists every refused part.
+        body.put("dry_run", true);
+        JsonNode result = call(connection, "PUT", "/alerts/import", body);
+        requireValid(result);
+        if (!options.dryRun) {
+            body.put("dry_run", false);
+            result = call(connection, "PUT", "/alerts/import", body);
+        }
+        print(
+                result.path("rules").valueStream(),
+                output,
+                UnaryOperator.identity(),
+                "The files have no alert rule to import.");
+        result.path("refused").forEach(each -> note("Skipped " + each.path("message").asString()));
+        if (result.path("rules").findValuesAsString("action").contains("obsolete"))
+            note(
+                    "The obsolete rules keep running. --prune deletes them, except in a group with"
+                            + " a refused alert rule.");
+        List<String> destinations =
+                result.path("destinations").valueStream().map(JsonNode::asString).toList();
+        note(
+                destinations.isEmpty()
+                        ? NO_DESTINATION
+                        : "Destinations: " + String.join(", ", destinations) + ".");
+        if (options.stream != null) warnIfMissing(options.stream, connection);
+        if (options.dryRun) note("This was a dry run, so nothing has changed.");
+    }
+
+    private void requireValid(JsonNode result) {
+        if (result.path("valid").asBoolean()) return;
+        JsonNode refused = result.path("refused");
+        refused.forEach(each -> note(each.path("message").asString()));
+        boolean skippable =
+                refused.valueStream().allMatch(each -> each.path("skippable").asBoolean());
+        throw new CommandFailedException(
+                "nothing was imported. Correct the files"
+                        + (skippable ? ", or pass --skip-refused to import the rest." : "."));
+    }
+
+    /** The rules of a misspelled stream are valid, but see no event. */
+    private void warnIfMissing(String stream, ConnectionOptions connection) {
+        try {
+            if (!call(connection, "GET", "/indexes", null)
+                    .findValuesAsString("name")
+                    .contains(stream))
+                note("The stream " + stream + " does not exist yet, so the rules see no events.");
+        } catch (LogRequestException failed) {
+            note("Could not check that the stream exists: " + failed.getMessage());
+        }
     }
 
     @Command(name = "enable", description = "Resumes the evaluation of a rule.")

@@ -14,6 +14,11 @@ import java.util.Map;
 /** The options that define an alert rule. The server applies the defaults. */
 final class RuleOptions {
     @Option(
+            names = "--logql",
+            description = "the query is a LogQL metric query, and each series is an alert")
+    private boolean logQl;
+
+    @Option(
             names = "--condition",
             paramLabel = "TEXT",
             description = "a column, an operator and a number; default 'count > 0'")
@@ -60,12 +65,31 @@ final class RuleOptions {
     @Option(
             names = "--annotation",
             paramLabel = "NAME=TEXT",
-            description = "an annotation, which can contain {{value}} and {{FIELD}}; repeatable")
+            description =
+                    "an annotation with {{value}} and {{FIELD}}, or a Prometheus template with"
+                            + " --logql; repeatable")
     private @Nullable Map<String, String> annotations;
+
+    @Option(
+            names = "--stream",
+            paramLabel = "NAME",
+            description = "with --logql: the only stream that the rule reads; default all streams")
+    private @Nullable String stream;
+
+    @Option(
+            names = "--keep-firing-for",
+            paramLabel = "DURATION",
+            description =
+                    "with --logql: how long an alert fires after its series has disappeared;"
+                            + " default 0s")
+    private @Nullable String keepFiringFor;
 
     Map<String, Object> body(CommandLine command, String query) {
         var body = new LinkedHashMap<String, Object>();
         body.put("query", query);
+        if (logQl) body.put("language", "logql");
+        if (stream != null) body.put("stream", stream);
+        if (keepFiringFor != null) body.put("keep_firing_for", keepFiringFor);
         if (condition != null) body.put("condition", condition);
         if (window != null) body.put("window", window);
         if (interval != null) body.put("interval", interval);

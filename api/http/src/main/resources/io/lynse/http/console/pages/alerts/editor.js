@@ -8,25 +8,45 @@ import { alertTable } from './alert-table.js';
 /**
  * @typedef {object} Rule
  * @property {string} query
+ * @property {'logql'} [language] absent for a native query
+ * @property {string} [alertname]
+ * @property {string} [stream]
+ * @property {string} [keep_firing_for]
+ * @property {string} [namespace]
+ * @property {string} [group]
  * @property {string} [condition]
  * @property {string} [window]
  * @property {string} [interval]
  * @property {string} [for]
  * @property {string} [delay]
- * @property {string[]} group_by
+ * @property {string[]} [group_by]
  * @property {Record<string, string>} labels
  * @property {Record<string, string>} annotations
  * @property {boolean} enabled
  */
 
 /** The name, the label and the server's default of each optional text field. */
-const FIELDS = /** @type {const} */ ([
+const NATIVE_FIELDS = /** @type {const} */ ([
   ['condition', 'Condition', 'count > 0'],
   ['window', 'Window', '5m'],
   ['interval', 'Evaluate every', '1m'],
   ['for', 'Must hold for', '0s'],
   ['delay', 'Wait for late events', '30s'],
 ]);
+
+const LOGQL_FIELDS = /** @type {const} */ ([
+  ['alertname', 'Alert name', 'the name of the rule'],
+  ['stream', 'Stream', 'all streams'],
+  ['interval', 'Evaluate every', '1m'],
+  ['for', 'Must hold for', '0s'],
+  ['keep_firing_for', 'Keep firing for', '0s'],
+  ['delay', 'Wait for late events', '30s'],
+]);
+
+/** @param {Rule} rule */
+function fieldsOf(rule) {
+  return rule.language ? [...LOGQL_FIELDS] : [...NATIVE_FIELDS];
+}
 
 /**
  * Returns an element that renders itself, so that a refresh of the page keeps the input.
@@ -44,7 +64,7 @@ export function ruleEditor(name, rule, save, close) {
   async function run(action) {
     draw(loadingState(), true);
     try {
-      draw(await action(readRule(new FormData(form), rule.enabled)));
+      draw(await action(readRule(new FormData(form), rule)));
     } catch (error) {
       draw(errorState(error));
     }
@@ -57,8 +77,9 @@ export function ruleEditor(name, rule, save, close) {
   function draw(result, busy = false) {
     render(
       html`
-        <h2>${name ? 'Edit rule' : 'New rule'}</h2>
+        <h2>${name ? 'Edit' : 'New'} ${rule.language ? 'LogQL rule' : 'rule'}</h2>
         ${inputs(name, rule)}
+        ${rule.namespace ? html`<div class="notice info">The next import of ${rule.namespace} replaces your changes.</div>` : nothing}
         <div class="row end">
           <span class="muted grow">${name ? 'Saving a change resolves the current alerts of this rule.' : ''}</span>
           <button type="button" @click=${close}>Cancel</button>
@@ -91,14 +112,16 @@ function inputs(name, rule) {
     </label>
     <label class="field">Query
       <textarea name="query" class="mono" required spellcheck="false" .value=${rule.query}
-        placeholder="level=error | stats count by host"></textarea>
+        placeholder=${rule.language ? 'sum by (app) (rate({env="prod"} |= "error" [5m])) > 1' : 'level=error | stats count by host'}></textarea>
     </label>
     <div class="fields">
-      ${FIELDS.map(
+      ${fieldsOf(rule).map(
         ([field, label, fallback]) =>
           html`<label class="field">${label}<input name=${field} value=${rule[field] ?? ''} placeholder=${fallback}></label>`,
       )}
-      <label class="field">Group by<input name="group_by" value=${rule.group_by.join(', ')} placeholder="as in the query"></label>
+      ${rule.language
+        ? nothing
+        : html`<label class="field">Group by<input name="group_by" value=${rule.group_by?.join(', ') ?? ''} placeholder="as in the query"></label>`}
     </div>
     <div class="columns">
       <label class="field">Labels, one per line
@@ -106,7 +129,7 @@ function inputs(name, rule) {
       </label>
       <label class="field">Annotations, one per line
         <textarea name="annotations" class="mono" .value=${toLines(rule.annotations)}
-          placeholder="summary={{value}} errors on {{host}}"></textarea>
+          placeholder=${rule.language ? 'summary={{ $value }} errors in {{ $labels.app }}' : 'summary={{value}} errors on {{host}}'}></textarea>
       </label>
     </div>
   `;
@@ -127,21 +150,31 @@ async function test(rule) {
 }
 
 /**
+ * Returns the edited rule. It keeps the fields that the form lacks, and the exact text of unchanged ones.
  * @param {FormData} data
- * @param {boolean} enabled
+ * @param {Rule} original
  * @returns {Rule}
  */
-function readRule(data, enabled) {
+function readRule(data, original) {
   /** @param {string} field */
   const text = (field) => String(data.get(field)).trim();
   return {
-    ...Object.fromEntries(FIELDS.map(([field]) => [field, text(field)]).filter(([, value]) => value !== '')),
-    query: text('query'),
-    group_by: text('group_by').split(/\s*,\s*/).filter(Boolean),
-    labels: fromLines(text('labels')),
-    annotations: fromLines(text('annotations')),
-    enabled,
+    ...original,
+    ...Object.fromEntries(fieldsOf(original).map(([field]) => [field, edited(text(field), original[field]) || undefined])),
+    query: edited(text('query'), original.query),
+    group_by: original.language ? undefined : text('group_by').split(/\s*,\s*/).filter(Boolean),
+    labels: fromLines(text('labels'), original.labels),
+    annotations: fromLines(text('annotations'), original.annotations),
   };
+}
+
+/**
+ * Returns the original if the form has only trimmed it and normalized its line ends.
+ * @param {string} text
+ * @param {string} [original]
+ */
+function edited(text, original = '') {
+  return text === original.replace(/\r\n?/g, '\n').trim() ? original : text;
 }
 
 /**
@@ -149,19 +182,22 @@ function readRule(data, enabled) {
  * @param {Record<string, string>} entries
  */
 function toLines(entries) {
-  return Object.entries(entries).map(([name, text]) => `${name}=${text.replaceAll('\n', '\n  ')}`).join('\n');
+  return Object.entries(entries).map(([name, text]) => `${name}=${text.replace(/\r\n?|\n/g, '\n  ')}`).join('\n');
 }
 
 /**
  * @param {string} lines
+ * @param {Record<string, string>} originals
  * @returns {Record<string, string>}
  */
-function fromLines(lines) {
+function fromLines(lines, originals) {
   return Object.fromEntries(
     lines.split(/\n(?! {2})/).filter((line) => line.trim() !== '').map((line) => {
       const at = line.indexOf('=');
       if (at < 1) throw new Error(`Write each label and annotation as name=text: ${line}`);
-      return [line.slice(0, at).trim(), line.slice(at + 1).replaceAll('\n  ', '\n').trim()];
+      const name = line.slice(0, at).trim();
+      const text = line.slice(at + 1).replaceAll('\n  ', '\n').trim();
+      return [name, edited(text, Object.hasOwn(originals, name) ? originals[name] : '')];
     }),
   );
 }

@@ -25,7 +25,7 @@ import { ruleEditor } from './editor.js';
 const REFRESH_MILLIS = 5000;
 
 /** @type {Rule} */
-const NEW_RULE = { query: '', group_by: [], labels: {}, annotations: {}, enabled: true };
+const NEW_RULE = { query: '', labels: {}, annotations: {}, enabled: true };
 
 /**
  * @param {HTMLElement} root
@@ -109,14 +109,14 @@ export function mount(root, route) {
           <h2>${name}</h2>
           ${stateBadge(state)} ${undelivered > 0 ? badge(`${undelivered} undelivered`, 'warning') : nothing}
           <span class="grow"></span>
-          <a href=${link('logs', { q: rule.query, from: `-${rule.window}` })}>Open in Logs</a>
+          ${rule.language ? badge('LogQL') : html`<a href=${link('logs', { q: rule.query, from: `-${rule.window}` })}>Open in Logs</a>`}
           <button class="small" @click=${() => edit(name, rule)}>Edit</button>
           <button class="small" @click=${toggle}>${rule.enabled ? 'Disable' : 'Enable'}</button>
           <button class="small" @click=${() => remove(name).catch(showChangeError)}>Delete</button>
         </div>
         <pre>${rule.query}</pre>
         <p class="muted">
-          Fires if <code>${rule.condition}</code> in a window of ${rule.window}${rule.for === '0s' ? '' : `, for ${rule.for}`}.
+          ${summary(rule)}
           ${through ? `Evaluated every ${rule.interval}, up to ${formatTime(through)}.` : ''}
         </p>
         ${error ? html`<div class="notice critical">${error}</div>` : nothing}
@@ -132,6 +132,7 @@ export function mount(root, route) {
         <div class="row">
           <h1 class="grow">Alerts</h1>
           ${data?.destinations.map(({ name, error }) => badge(`to ${name}`, error ? 'critical' : 'neutral'))}
+          <button ?disabled=${!data} @click=${() => edit('', { ...NEW_RULE, language: 'logql' })}>New LogQL rule</button>
           <button class="primary" ?disabled=${!data} @click=${() => edit('', NEW_RULE)}>New rule</button>
         </div>
         ${loadError ? errorState(loadError, refresh) : nothing}
@@ -147,6 +148,16 @@ export function mount(root, route) {
 
   draw();
   poll(refresh, REFRESH_MILLIS, route.signal);
+}
+
+/** @param {Rule} rule */
+function summary(rule) {
+  const duration = rule.for === '0s' ? '' : `, for ${rule.for}`;
+  if (!rule.language) return html`Fires if <code>${rule.condition}</code> in a window of ${rule.window}${duration}.`;
+  return html`
+    Fires as <code>${rule.alertname}</code> if a series exists in ${rule.stream ? `the stream ${rule.stream}` : 'any stream'}${duration}.
+    ${rule.namespace ? `Imported from ${rule.namespace}, group ${rule.group}.` : ''}
+  `;
 }
 
 /** @param {Destination[]} destinations */
