@@ -164,6 +164,16 @@ class LogQlTemplatesIT {
     }
 
     @Test
+    void aComputedNameReadsLabelsAndStoredFields() {
+        shards.a.append("main", List.of(InMemoryShard.event(1, "disk.free", 7)));
+        String template =
+                "{{index . (print \"disk_\" \"free\")}} {{index . (lower \"INDEX\")}} <{{index ."
+                        + " __line__}}>";
+
+        assertThat(entry("| disk_free=`7` " + lineFormat(template)).line()).isEqualTo("7 main <>");
+    }
+
+    @Test
     void aFailedAssignmentKeepsItsLabelAndReplacesAnEarlierError() {
         LogEntry entry =
                 entry(

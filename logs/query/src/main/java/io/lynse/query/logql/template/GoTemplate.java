@@ -57,17 +57,13 @@ public final class GoTemplate {
 
     /** Returns the fields or labels that the template reads from its root, or null for any. */
     public @Nullable Set<String> rootFields() {
-        return parsed.rootFields();
-    }
-
-    public boolean calls(String function) {
-        return parsed.functions().contains(function);
+        return parsed.usesWholeRoot() ? null : parsed.rootFields();
     }
 
     /** Returns whether the output can depend on the current time. */
     public boolean readsClock() {
         // The function date formats the current time if its argument has another type.
-        return calls("now") || calls("date");
+        return parsed.functions().contains("now") || parsed.functions().contains("date");
     }
 
     /**
@@ -98,7 +94,9 @@ public final class GoTemplate {
      * @throws QueryException if the run exceeds a limit, or if the query has ended
      */
     public String render(LabeledLine line, Instant now) {
-        return execute(new Evaluation(parsed, now, line, Integer.MAX_VALUE), new LineLabels(line));
+        return execute(
+                new Evaluation(parsed, now, line, Integer.MAX_VALUE),
+                new LineLabels(line, parsed.rootFields()));
     }
 
     private String execute(Evaluation run, Object root) {

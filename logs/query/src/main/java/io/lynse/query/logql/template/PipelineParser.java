@@ -57,7 +57,8 @@ final class PipelineParser {
         return new ParsedTemplate(
                 body,
                 slots,
-                wholeRootUses > 0 ? null : Set.copyOf(rootFields),
+                Set.copyOf(rootFields),
+                wholeRootUses > 0,
                 Set.copyOf(calledFunctions),
                 Map.copyOf(patterns));
     }
