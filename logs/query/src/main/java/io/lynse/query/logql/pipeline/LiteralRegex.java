@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,6 +57,17 @@ public record LiteralRegex(List<Literal> literals, boolean ignoresCase) {
                 return new LiteralRegex(List.copyOf(literals), ignoresCase);
         }
         return null;
+    }
+
+    /**
+     * Takes a valid regular expression. Returns a fast test that every text with a match passes.
+     */
+    public static Predicate<String> prefilter(String regex) {
+        List<String> needles = RegexNeedles.of(regex);
+        if (needles.contains("")) return _ -> true;
+        List<Literal> literals =
+                needles.stream().map(each -> new Literal(true, each, true)).toList();
+        return new LiteralRegex(literals, true)::matches;
     }
 
     /** Returns whether this is the empty expression or {@code .*}. */

@@ -334,7 +334,7 @@ final class SelectionParser {
         Pattern regex = in.regex(flags);
         LiteralRegex literals = LiteralRegex.parse(text);
         if (literals != null) return literals::matches;
-        return value -> Regexes.matcher(regex, value).matches();
+        return LiteralRegex.prefilter(text).and(value -> Regexes.matcher(regex, value).matches());
     }
 
     /**

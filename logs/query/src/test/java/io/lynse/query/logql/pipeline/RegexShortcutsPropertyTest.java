@@ -53,6 +53,17 @@ class RegexShortcutsPropertyTest {
                 });
     }
 
+    @Test
+    void eachMatchPassesThePrefilter() {
+        forEachCase(
+                (regex, text) -> {
+                    if (regex.matcher(text).find())
+                        assertThat(LiteralRegex.prefilter(regex.pattern()))
+                                .as("seed %d: %s", SEED, regex)
+                                .accepts(text);
+                });
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '→',
