@@ -52,7 +52,9 @@ final class LabelSet {
         }
     }
 
-    /** Moves the label {@code index} to the field that holds it if it does not name the stream. */
+    /**
+     * Moves the label {@code index} to the field that holds it if it does not select the stream.
+     */
     void keepIndexAsLabel() {
         TextSlice index = values.remove(LogEvent.INDEX);
         if (index != null) values.put(PushedLabels.CLIENT_INDEX, index);

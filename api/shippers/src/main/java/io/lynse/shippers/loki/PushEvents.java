@@ -88,7 +88,8 @@ final class PushEvents {
     private void setLabels(LabelSet pushed) {
         TextSlice index = pushed.values().get(LogEvent.INDEX);
         EventOrigin target = index == null || hasTenant ? defaults : selectedBy(index);
-        if (index != null && !index.text().equals(target.stream())) pushed.keepIndexAsLabel();
+        if (index != null && (hasTenant || !index.text().equals(target.stream())))
+            pushed.keepIndexAsLabel();
         labels = pushed.values();
         labelFields = fields(labels, PushedLabels.LABELS);
         origin = withBuiltIns(target, labels);

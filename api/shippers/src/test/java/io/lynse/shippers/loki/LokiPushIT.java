@@ -295,9 +295,9 @@ class LokiPushIT {
         "fake,a/b,main,a/b",
         "fake,web,web,",
         "team,web,team,web",
-        "team,team,team,"
+        "team,team,team,team"
     })
-    void anIndexThatDoesNotNameTheStreamIsALabel(
+    void anIndexThatDoesNotSelectTheStreamIsALabel(
             String tenant, String index, String stream, @Nullable String label) {
         LOGS.post(
                 PUSH,

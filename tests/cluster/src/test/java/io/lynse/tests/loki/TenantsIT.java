@@ -124,10 +124,13 @@ class TenantsIT {
                 List.of(
                         "count_over_time({app=`joint`}[1h])",
                         "sum by (__tenant_id__) (count_over_time({app=`joint`}[1h]))",
-                        "sum without (index) (count_over_time({app=`joint`}[1h]))"))
+                        "sum by (__tenant_id__) (count_over_time({app=`joint`} | keep app [1h]))"))
             assertThat(both.get("query", "query", query).findValuesAsString(TENANT))
                     .as(query)
                     .containsExactlyInAnyOrder("joint-1", "joint-2");
+        String total = "sum without (__tenant_id__) (count_over_time({app=`joint`}[1h]))";
+        assertThat(both.get("query", "query", total).at("/data/result/0/value/1").asString())
+                .isEqualTo("2");
         assertThat(both.get("series", "match[]", logs).findValuesAsString(TENANT))
                 .containsExactlyInAnyOrder("joint-1", "joint-2");
         assertThat(both.get("labels").toString()).contains(TENANT);
