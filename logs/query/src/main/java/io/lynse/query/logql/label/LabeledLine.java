@@ -124,7 +124,7 @@ public final class LabeledLine {
     private boolean showsStored(String name) {
         return !hidden.contains(name)
                 && !parsed.containsKey(name)
-                && (kept == null || kept.contains(name))
+                && (kept == null || kept.contains(name) || name.equals(StoredLabel.TENANT))
                 && !isErrorLabel(name);
     }
 
@@ -197,7 +197,7 @@ public final class LabeledLine {
         hidden.add(name);
     }
 
-    /** Removes all other labels, except the error. */
+    /** Removes all other labels, except the error and the tenant. */
     public void retain(Set<String> names) {
         QueryWork.count(16L * parsed.size());
         parsed.keySet().removeIf(name -> !names.contains(name) && !isErrorLabel(name));
@@ -207,7 +207,10 @@ public final class LabeledLine {
 
     public Map<String, String> streamLabels() {
         Map<String, String> labels = visibleValues(scheme().streamNames());
-        if (showsTenant) labels.putAll(visibleValues(List.of(StoredLabel.TENANT)));
+        if (!showsTenant) return labels;
+        // The stream's name would keep the series of tenants apart in `without (__tenant_id__)`.
+        if (!scheme().wasSent(LogEvent.INDEX)) labels.remove(LogEvent.INDEX);
+        labels.putAll(visibleValues(List.of(StoredLabel.TENANT)));
         return labels;
     }
 
