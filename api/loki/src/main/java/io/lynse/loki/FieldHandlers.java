@@ -7,9 +7,9 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.query.logql.DetectedField;
+import io.lynse.query.logql.FieldDetection;
 import io.lynse.query.logql.LogQl;
-import io.lynse.query.logql.browse.DetectedField;
-import io.lynse.query.logql.browse.FieldDetection;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

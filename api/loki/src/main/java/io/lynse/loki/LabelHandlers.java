@@ -10,8 +10,8 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.query.logql.LabelDetection;
 import io.lynse.query.logql.LogQl;
-import io.lynse.query.logql.browse.LabelDetection;
 import io.lynse.query.logql.label.StoredLabel;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -60,7 +60,7 @@ final class LabelHandlers {
         if (TenantFilter.tenants().size() > 1) names.add(StoredLabel.TENANT);
         for (Map<String, Object> row : aggregate(request, selector(request), List.of(), commands)) {
             if (row.get(PushedLabels.LABELS) instanceof String pushed) {
-                names.addAll(StoredLabel.namesOfPushed(pushed));
+                names.addAll(LogQl.pushedLabelNames(pushed));
                 continue;
             }
             names.addAll(List.of("index", "detected_level", "service_name"));

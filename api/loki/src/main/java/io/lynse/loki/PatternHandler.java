@@ -11,7 +11,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.logql.label.DetectedLevel;
+import io.lynse.query.logql.LogQl;
 import io.lynse.query.pattern.FilterPattern;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -32,7 +32,6 @@ import java.util.stream.IntStream;
 @RestController
 final class PatternHandler {
     private static final int PATTERNS_MAX = 300;
-    private static final String LEVEL = DetectedLevel.LABEL;
 
     /** How release 0.3.0 refuses the options {@code logql} and {@code by} during an upgrade. */
     private static final String OLDER_SHARD = "the request uses log query protocol";
@@ -58,7 +57,7 @@ final class PatternHandler {
                             "pattern",
                             String.valueOf(row.get("pattern")),
                             "level",
-                            row.getOrDefault(LEVEL, ""));
+                            row.getOrDefault(LogQl.LEVEL, ""));
             pattern.put("samples", samples(row));
             patterns.add(pattern);
         }
@@ -76,8 +75,8 @@ final class PatternHandler {
                     request,
                     request.range(),
                     request.query(),
-                    List.of(LEVEL),
-                    command.clause("logql=true by=?", QueryArgument.field(LEVEL)));
+                    List.of(LogQl.LEVEL),
+                    command.clause("logql=true by=?", QueryArgument.field(LogQl.LEVEL)));
         } catch (QueryException failure) {
             if (!String.valueOf(failure.getMessage()).contains(OLDER_SHARD)) throw failure;
             return queries

@@ -10,7 +10,7 @@ import io.lynse.http.routetable.Trait;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
-import io.lynse.query.logql.browse.QueryFormatter;
+import io.lynse.query.logql.QueryFormatter;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -7,7 +7,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.model.ProductVersion;
-import io.lynse.query.logql.metric.MetricStage;
+import io.lynse.query.logql.LogQl;
 
 import jakarta.servlet.http.HttpServletResponse;
 
@@ -65,7 +65,7 @@ final class ServerHandlers {
         var limits = new LinkedHashMap<String, Object>();
         limits.put("discover_log_levels", true);
         limits.put("max_entries_limit_per_query", LokiRequest.LIMIT_MAX);
-        limits.put("max_query_series", MetricStage.SERIES_MAX);
+        limits.put("max_query_series", LogQl.SERIES_MAX);
         limits.put("metric_aggregation_enabled", false);
         limits.put("volume_enabled", true);
         limits.put("volume_max_series", LokiRequest.LIMIT_MAX);

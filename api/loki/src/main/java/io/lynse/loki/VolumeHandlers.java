@@ -127,7 +127,7 @@ final class VolumeHandlers {
 
     /** Returns the largest volumes. A step of 0 stands for the whole range. */
     private List<Volume> largest(LokiRequest request, long stepSeconds) {
-        int limit = request.limit("limit", 100);
+        int limit = request.text("limit", "0").equals("0") ? 100 : request.limit("limit", 100);
         LokiRequest.Range range = request.range();
         boolean byName = request.choice("aggregateBy", "series", "labels").equals("labels");
         List<String> targets =

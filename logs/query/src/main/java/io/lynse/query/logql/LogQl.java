@@ -14,7 +14,9 @@ import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.expression.LabelColumns;
+import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.Labels;
+import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.logql.metric.MetricExpr;
 import io.lynse.query.logql.metric.MetricStage;
 import io.lynse.query.logql.metric.Steps;
@@ -44,6 +46,12 @@ public final class LogQl {
 
     /** For {@link #aggregate}: the size of the line in UTF-8. */
     public static final String BYTES = FieldOutput.BYTES;
+
+    /** The label with the level of an entry. */
+    public static final String LEVEL = DetectedLevel.LABEL;
+
+    /** The limit of series in a result. */
+    public static final int SERIES_MAX = MetricStage.SERIES_MAX;
 
     /** The type of a query's result. */
     public enum Kind {
@@ -191,6 +199,11 @@ public final class LogQl {
                 QueryBuilder.command(
                         "logql fields ? ?", embedded(query), QueryArgument.strings(labels));
         return run(events.pipe(commands), fromNanos, toNanos, sink, deadline);
+    }
+
+    /** Returns the names of a pushed event's stream labels, from its stored list of sent labels. */
+    public static List<String> pushedLabelNames(String storedList) {
+        return List.copyOf(StoredLabel.namesOfPushed(storedList));
     }
 
     /** Returns the labels in the column {@link #STREAM} of a row, in a new map. */

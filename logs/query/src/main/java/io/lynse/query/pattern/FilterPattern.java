@@ -27,7 +27,11 @@ public record FilterPattern(List<String> words, List<String> gaps) {
     private static final String PUNCTUATION = " !\"#$%&'()*+,-./:;=?@[\\]^{|}~";
 
     private static final int GAP_CHARS_MAX = 8;
-    private static final int CHARS_BESIDE_WILDCARD_MAX = 2;
+
+    /** The punctuation that stays beside a wildcard between words, and at an end of the line. */
+    private static final int INNER_CHARS_MAX = 3;
+
+    private static final int OUTER_CHARS_MAX = 2;
 
     /** The first of the scripts that have no spaces between words. */
     private static final char UNSPACED_SCRIPTS = 0x0E00;
@@ -166,10 +170,11 @@ public record FilterPattern(List<String> words, List<String> gaps) {
         while (leading < Math.min(length, GAP_CHARS_MAX)
                 && isPunctuation(text.charAt(start + leading))) leading++;
         if (leading == length) return text.substring(start, end);
-        int prefix = start == 0 ? 0 : Math.min(leading, CHARS_BESIDE_WILDCARD_MAX);
+        int keptMax = start == 0 || end == text.length() ? OUTER_CHARS_MAX : INNER_CHARS_MAX;
+        int prefix = start == 0 ? 0 : Math.min(leading, keptMax);
         int suffix = 0;
         while (end < text.length()
-                && suffix < CHARS_BESIDE_WILDCARD_MAX
+                && suffix < keptMax
                 && isPunctuation(text.charAt(end - suffix - 1))) suffix++;
         return text.substring(start, start + prefix) + WILDCARD + text.substring(end - suffix, end);
     }

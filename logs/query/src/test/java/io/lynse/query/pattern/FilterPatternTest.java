@@ -15,6 +15,7 @@ class FilterPatternTest {
                 "disk full | {\"msg\":\"disk full\"} | <_>:\"disk full\"}",
                 "disk full | {\"disk\":1,\"msg\":\"disk full\",\"n\":2} | <_>:\"disk full\",<_>",
                 "a=<*> b=ok | {\"b\":\"ok\",\"a\":7} | {\"b\":\"ok\",\"a\":<_>",
+                "cron[<*>]: done | cron[71]: done | cron[<_>]: done",
                 "in <init> now | in <init> now | in <_>init<_> now",
                 "run `x` now | run `x` now | run <_>x<_> now",
                 "磁盘<*>已满 | 磁盘7已满 | 磁盘<_>已满",

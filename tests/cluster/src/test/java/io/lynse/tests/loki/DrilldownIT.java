@@ -152,6 +152,7 @@ class DrilldownIT {
                                         IntStream.range(0, LINES)
                                                 .map(n -> order(n).length())
                                                 .sum()));
+        assertThat(get("index/volume", CHECKOUT, "limit", 0).at("/data/result")).hasSize(1);
         assertThat(get("detected_labels", "").findValuesAsString("label"))
                 .contains("service_name", "zone");
         for (String source :

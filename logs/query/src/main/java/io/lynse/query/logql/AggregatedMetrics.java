@@ -1,4 +1,4 @@
-package io.lynse.query.logql.browse;
+package io.lynse.query.logql;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

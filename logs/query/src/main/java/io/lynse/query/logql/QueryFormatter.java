@@ -1,7 +1,6 @@
-package io.lynse.query.logql.browse;
+package io.lynse.query.logql;
 
 import io.lynse.query.api.QueryException;
-import io.lynse.query.logql.LogQl;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,6 @@
-package io.lynse.query.logql.browse;
+package io.lynse.query.logql;
 
 import io.lynse.query.api.QueryOutcome;
-import io.lynse.query.logql.LogEntry;
-import io.lynse.query.logql.LogQl;
 
 import java.util.function.Consumer;
 

@@ -1,7 +1,6 @@
-package io.lynse.query.logql.browse;
+package io.lynse.query.logql;
 
 import io.lynse.query.expression.LabelColumns;
-import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.pipeline.MemberPaths;
 

@@ -1,4 +1,4 @@
-package io.lynse.query.logql.browse;
+package io.lynse.query.logql;
 
 import io.lynse.query.logql.pipeline.Conversion;
 

@@ -1,9 +1,8 @@
-package io.lynse.query.logql.browse;
+package io.lynse.query.logql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.query.api.QueryOutcome;
-import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl.Direction;
 
 import org.junit.jupiter.api.Test;

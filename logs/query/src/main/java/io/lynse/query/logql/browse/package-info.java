@@ -1,5 +1,0 @@
-/** Describes entries for clients that browse logs, such as Grafana Logs Drilldown and logcli. */
-@NullMarked
-package io.lynse.query.logql.browse;
-
-import org.jspecify.annotations.NullMarked;
