@@ -7,12 +7,12 @@ import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
+import io.lynse.query.logql.AggregatedMetrics;
+import io.lynse.query.logql.IntervalSampler;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.MetricResult;
 import io.lynse.query.logql.Series;
-import io.lynse.query.logql.browse.AggregatedMetrics;
-import io.lynse.query.logql.browse.IntervalSampler;
 
 import java.util.ArrayList;
 import java.util.List;
