@@ -1,6 +1,7 @@
 package io.lynse.alerts;
 
 import io.lynse.alerts.template.AlertTemplate;
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.budget.QueryBudget;
@@ -17,9 +18,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Evaluates a LogQL expression at the end of a window. As in Loki's ruler, each series is an alert.
@@ -36,7 +39,13 @@ final class LogQlRuleQuery extends RuleQuery {
      */
     private static final int TOTAL_CHARS_MAX = 8192;
 
+    private static final String DEFAULT_STREAM = "main";
+
+    /** Finds the label in a selector, a label filter or a grouping. */
+    private static final Pattern NAMES_INDEX = Pattern.compile("[({,|]\\s*index\\s*[,)=!]");
+
     private final String expression;
+    private final boolean namesIndex;
     private final LogQlOptions options;
     private final LogQl logQl;
     private final Map<String, AlertTemplate> labelTemplates;
@@ -44,6 +53,7 @@ final class LogQlRuleQuery extends RuleQuery {
 
     LogQlRuleQuery(AlertRule rule, LogQlOptions options, DistributedQueries queries) {
         this.expression = rule.query();
+        this.namesIndex = NAMES_INDEX.matcher(expression).find();
         this.options = options;
         if (LogQl.kind(expression) == LogQl.Kind.LOG)
             throw AlertRule.invalid(
@@ -107,7 +117,7 @@ final class LogQlRuleQuery extends RuleQuery {
         for (Series series : result.series()) {
             var input =
                     new AlertTemplate.Input(
-                            series.labels(),
+                            seriesLabels(series),
                             series.value(0),
                             options.externalLabels(),
                             Instant.ofEpochMilli(endMillis));
@@ -127,6 +137,17 @@ final class LogQlRuleQuery extends RuleQuery {
                                 endMillis));
         }
         return matches;
+    }
+
+    /**
+     * Omits the label that Lynse adds for the rule's own stream, unless the expression names it.
+     * Loki has no such label, so it would change the identity of an imported alert.
+     */
+    private Map<String, String> seriesLabels(Series series) {
+        if (namesIndex) return series.labels();
+        var labels = new HashMap<>(series.labels());
+        labels.remove(LogEvent.INDEX, Objects.requireNonNullElse(options.stream(), DEFAULT_STREAM));
+        return labels;
     }
 
     private Map<String, String> labels(AlertTemplate.Input input, Deadline deadline) {

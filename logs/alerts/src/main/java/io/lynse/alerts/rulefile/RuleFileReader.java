@@ -110,7 +110,7 @@ final class RuleFileReader {
         namespaces.add(namespace);
         for (Node group : document.list("groups")) {
             if (!countPart()) return;
-            attempt(file, group, "", false, () -> readGroup(file, namespace, group));
+            attempt(file, group, "group: ", false, () -> readGroup(file, namespace, group));
         }
     }
 

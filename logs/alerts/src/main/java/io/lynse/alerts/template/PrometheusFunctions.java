@@ -23,8 +23,9 @@ import java.util.regex.Pattern;
  * The functions that Prometheus adds to Go's templates, except those that run or link to a query.
  */
 final class PrometheusFunctions {
-    private static final Pattern WORD_START =
-            Pattern.compile("(?<![\\p{L}\\p{N}_])(?<!\\p{L}['.:])\\p{Ll}");
+    /** Matches a word from its first letter. */
+    private static final Pattern WORD = Pattern.compile("(\\p{L})([\\p{L}\\p{N}_'.:]*)");
+
     private static final Pattern HOST_AND_PORT =
             Pattern.compile("(?:\\[([^\\[\\]]*)]|([^:\\[\\]]*)):([^:\\[\\]]*)");
     private static final Pattern IP_ADDRESS =
@@ -59,17 +60,7 @@ final class PrometheusFunctions {
                             "toLower",
                             TemplateFunction.of(
                                     call -> call.invoke("lower", call.string(0)), STRING)),
-                    entry(
-                            "title",
-                            ofText(
-                                    text ->
-                                            WORD_START
-                                                    .matcher(text)
-                                                    .replaceAll(
-                                                            found ->
-                                                                    found.group()
-                                                                            .toUpperCase(
-                                                                                    Locale.ROOT)))),
+                    entry("title", ofText(PrometheusFunctions::title)),
                     entry("safeHtml", ofText(UnaryOperator.identity())),
                     entry("stripPort", ofText(PrometheusFunctions::stripPort)),
                     entry("stripDomain", ofText(PrometheusFunctions::stripDomain)),
@@ -149,6 +140,11 @@ final class PrometheusFunctions {
                 PrometheusDuration.millis(negative ? text.substring(1) : text)
                         .orElseThrow(() -> new TemplateException("the argument is not a duration"));
         return (negative ? -millis : millis) / 1000.0;
+    }
+
+    private static String title(String text) {
+        return WORD.matcher(text)
+                .replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT) + word.group(2));
     }
 
     private static String stripPort(String address) {

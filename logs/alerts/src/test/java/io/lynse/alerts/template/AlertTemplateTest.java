@@ -53,6 +53,7 @@ class AlertTemplateTest {
                     {{ stripPort "[::1]:80" }} {{ stripPort "::1" }} {{ stripDomain "10.1.2.3:80" }}; 0; ::1 ::1 10.1.2.3:80
                     {{ title "it's a re-run of myJob" }} {{ toUpper "a" }}{{ toLower "B" }}; 0; It's A Re-Run Of MyJob Ab
                     {{ reReplaceAll "-([0-9]).*" "#$1" $labels.pod }} {{ match "eu" $labels.pod }}; 0; db#1 true
+                    {{ title "2nd x_y" }}; 0; 2Nd X_y
                     {{ urlQueryEscape "a b&c" }}; 0; a+b%26c
                     """)
     void rendersAsPrometheus(String template, double value, String expected) {

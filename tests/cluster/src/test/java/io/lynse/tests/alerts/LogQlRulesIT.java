@@ -197,6 +197,24 @@ class LogQlRulesIT {
     }
 
     private static void checkPreviews(Api api) throws IOException {
+        // Loki has no label for the tenant, and "/index" is only a line filter.
+        String lines = "count_over_time({app=\"ruler\"} != \"/index\" [1h])";
+        JsonNode ofTenant = preview(api, Map.of("query", lines, "stream", STREAM)).json();
+        assertThat(ofTenant.findValuesAsString("pod")).containsExactly("a", "b");
+        assertThat(ofTenant.findValuesAsString("index")).isEmpty();
+        assertThat(preview(api, Map.of("query", lines)).json().findValuesAsString("index"))
+                .contains(STREAM, OTHER_STREAM);
+        assertThat(
+                        preview(
+                                        api,
+                                        Map.of(
+                                                "query",
+                                                "sum by (index) (" + lines + ")",
+                                                "stream",
+                                                STREAM))
+                                .json()
+                                .findValuesAsString("index"))
+                .containsExactly(STREAM);
         assertThat(preview(api, Map.of()).json().findValuesAsString("pod"))
                 .containsExactly("a", "b", "c");
         assertThat(preview(api, Map.of("stream", OTHER_STREAM)).json().findValuesAsString("pod"))
