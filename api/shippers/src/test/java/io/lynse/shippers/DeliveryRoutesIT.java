@@ -148,6 +148,28 @@ class DeliveryRoutesIT {
     }
 
     @Test
+    void aRecordKeepsDottedMembersThatStartWithTheNameOfAnItemMember() {
+        post(
+                ITEMS,
+                """
+                {"date":1700000000.5,"event":"paid","event.kind":"a","source.ip":"::1","fields":{"n":3}}
+                """);
+        assertThat(LOGS.events.getFirst())
+                .containsEntry("event.kind", "a")
+                .containsEntry("source.ip", "::1")
+                .containsEntry("n", 3L)
+                .doesNotContainKeys("fields.n", "event", "date");
+    }
+
+    @Test
+    void syslogNgGetsTheStatusAfterWhichItDropsARefusedBatch() {
+        String agent = "syslog-ng 3.38.1/libcurl 7.88.1";
+        assertThat(LOGS.post(ITEMS, "[{\"event\":\"\"}]", "User-Agent", agent).statusCode())
+                .isEqualTo(422);
+        assertThat(LOGS.post(RAW, TOO_LONG, "User-Agent", agent).statusCode()).isEqualTo(422);
+    }
+
+    @Test
     void onlyAJsonBodyOfTheNativeRouteHasSeveralRecordsInALine() {
         String line = "[{\"a\":1},{\"a\":2}]";
         LOGS.post(RAW, line, "Content-Type", "text/plain");

@@ -10,6 +10,7 @@ import io.lynse.events.model.LogEvent;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -236,10 +237,29 @@ public final class EventItems {
         overrides.reset(object.bytes(), object.offset(), object.length());
         if (!FieldExtractor.json(object.bytes(), object.offset(), object.length(), overrides))
             return;
-        overrides.removeIf(field -> MEMBER_NAMES.contains(field.name().split("\\.", 2)[0]));
+        Set<String> nested = nestedItemMembers(object.json());
+        // A member such as "host.name" is not part of the member "host".
+        overrides.removeIf(
+                field ->
+                        MEMBER_NAMES.contains(field.name())
+                                || nested.contains(field.name().split("\\.", 2)[0]));
         LineParser.assignBuiltIns(overrides);
         overrides.removeIf(field -> event.find(field.name()) != null);
         FieldExtractor.putAll(event, overrides);
+    }
+
+    /** Returns the names of an item's own members that are objects or arrays. */
+    private static Set<String> nestedItemMembers(JsonCursor json) {
+        var names = new HashSet<String>();
+        for (json.beginObject(); json.nextMember(); ) {
+            String name = json.name();
+            JsonCursor.Kind kind = json.peek();
+            json.readValue();
+            if (MEMBER_NAMES.contains(name)
+                    && (kind == JsonCursor.Kind.OBJECT || kind == JsonCursor.Kind.ARRAY))
+                names.add(name);
+        }
+        return names;
     }
 
     private boolean override(LogEvent event, TextSlice fields) {

@@ -7,6 +7,7 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.http.codec.BinaryRequest;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.ParsePacer;
@@ -153,7 +154,11 @@ public final class IngestRequest extends EventCollector {
     public void requireAnyStored() {
         if (accepted() > 0 || failed() == 0) return;
         response.setIntHeader(REFUSED_HEADER, failed());
-        throw LogErrors.validation(
+        // After a 422, syslog-ng drops the batch. After a 400, it would repeat the batch forever.
+        String agent = http.getHeader("User-Agent");
+        throw new HttpRejection(
+                agent != null && agent.startsWith("syslog-ng") ? 422 : 400,
+                "VALIDATION_ERROR",
                 "Nothing was stored. Events refused: %d. First refused %s"
                         .formatted(failed(), firstFailure()));
     }

@@ -104,7 +104,8 @@ final class RuleFileReader {
     private void readDocument(RuleFile file, Node node) {
         var document = new YamlMap(node, "a rule file");
         document.allowOnly("namespace", "groups");
-        if (!document.has("groups")) throw document.invalid("groups", "is required");
+        if (!document.has("groups"))
+            throw document.invalid("groups", "is required; write 'groups: []' for no rules");
         String given = document.text("namespace");
         String namespace = given.isEmpty() ? file.defaultNamespace() : given;
         namespaces.add(namespace);

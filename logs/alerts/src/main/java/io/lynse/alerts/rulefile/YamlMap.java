@@ -94,8 +94,9 @@ final class YamlMap {
                 });
     }
 
+    /** Returns false if the key is absent or null. */
     boolean has(String key) {
-        return entries.containsKey(key);
+        return value(key) != null;
     }
 
     private @Nullable Node value(String key) {

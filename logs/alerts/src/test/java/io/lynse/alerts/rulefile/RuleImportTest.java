@@ -188,6 +188,7 @@ class RuleImportTest {
                     groups: &self [*self]; mapping; false
                     groups: [; YAML; false
                     namespace: shop; groups; false
+                    groups:; groups; false
                     {kind: PrometheusRule, spec: {groups: []}}; kind; false
                     ^# only a comment^; empty; false
                     """)
