@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * stops when a line has all of these labels, and does not report a later syntax error. Thread-safe.
  */
 public final class LabelDemand {
-    public static final LabelDemand ALL = new LabelDemand(null);
+    public static final LabelDemand ALL = new LabelDemand(null, true);
 
     private static final String SUFFIX = "_extracted";
 
@@ -30,7 +30,10 @@ public final class LabelDemand {
     /** A query that reads the error needs the syntax of the whole line verified. */
     private final boolean readsError;
 
-    private LabelDemand(@Nullable Set<String> names) {
+    private final boolean entersAllObjects;
+
+    private LabelDemand(@Nullable Set<String> names, boolean entersAllObjects) {
+        this.entersAllObjects = entersAllObjects;
         this.names = names;
         for (String name : names == null ? Set.<String>of() : names) {
             keys.add(name);
@@ -41,7 +44,15 @@ public final class LabelDemand {
     }
 
     static LabelDemand of(Set<String> names) {
-        return new LabelDemand(Set.copyOf(names));
+        return new LabelDemand(Set.copyOf(names), false);
+    }
+
+    /**
+     * Returns a demand that gives these labels the same values as {@link #ALL}. A syntax error in
+     * any nested object ends the parser, so no object can be skipped.
+     */
+    static LabelDemand exactly(Set<String> names) {
+        return new LabelDemand(Set.copyOf(names), true);
     }
 
     boolean isEmpty() {
@@ -54,7 +65,7 @@ public final class LabelDemand {
 
     /** Returns whether a key that starts with this text can be included. */
     boolean includesPrefix(String prefix) {
-        if (names == null) return true;
+        if (entersAllObjects) return true;
         String spelling = LabelColumns.spelling(prefix);
         String next = keys.ceiling(spelling);
         return next != null && next.startsWith(spelling);

@@ -27,7 +27,7 @@ public final class PipelineOptimizer {
         Set<String> read = labelsRead(used);
         if (outputLabels == null || read == null) return withTrial(used);
         read.addAll(outputLabels);
-        return withoutUnreadFormats(narrow(used, read), outputReadsLine);
+        return withoutUnreadFormats(narrow(used, LabelDemand.of(read)), outputReadsLine);
     }
 
     /**
@@ -101,8 +101,7 @@ public final class PipelineOptimizer {
         return step instanceof FormatStep.Drop || step instanceof FormatStep.Keep;
     }
 
-    private static List<PipelineStep> narrow(List<PipelineStep> steps, Set<String> names) {
-        LabelDemand demand = LabelDemand.of(names);
+    private static List<PipelineStep> narrow(List<PipelineStep> steps, LabelDemand demand) {
         var result = new ArrayList<PipelineStep>();
         for (PipelineStep step : steps) {
             PipelineStep narrowed =
@@ -135,7 +134,7 @@ public final class PipelineOptimizer {
         // An address filter passes a line with an error, which a parser that stops early can miss.
         if (useful.stream().anyMatch(PipelineOptimizer::testsAddress)) read.add(LabeledLine.ERROR);
         var result = new ArrayList<>(steps);
-        result.add(start, new Trial(narrow(useful, read)));
+        result.add(start, new Trial(narrow(useful, LabelDemand.exactly(read))));
         return result;
     }
 
