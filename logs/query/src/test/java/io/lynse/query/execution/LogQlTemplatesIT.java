@@ -92,6 +92,7 @@ class LogQlTemplatesIT {
             {{toDate "02/Jan/2006:15:04:05 -0700" "09/Mar/2024:10:00:00.25 +0530"}} → 2024-03-09 10:00:00.25 +0530 +0530
             {{toDate "2006-01-02" "2023-02-29"}} → 0001-01-01 00:00:00 +0000 UTC
             {{toDateInZone "2006-01-02 15:04" "Europe/Berlin" "2024-03-31 02:30"}} → 2024-03-31 03:30:00 +0200 CEST
+            {{toDateInZone "2006" "ROC" "2024"}}, {{toDateInZone "2006" "GMT-0" "2024"}} → 2024-01-01 00:00:00 +0800 CST, 2024-01-01 00:00:00 +0000 GMT
             {{toDateInZone "2006" "America/Sao_Paulo" "2024"}}, {{toDateInZone "2006" "Nowhere" "2024"}} → 2024-01-01 00:00:00 -0300 -03, 2024-01-01 00:00:00 +0000 UTC
             {{unixToTime "19791" | unixEpoch}} {{unixToTime "1709978400123" | date "05.999"}} {{date "2006" 1700000000000000000}} → 1709942400 00.123 53870857431
             {{unixToTime .n}} → TemplateFormatErr

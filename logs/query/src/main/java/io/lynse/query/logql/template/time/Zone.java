@@ -23,6 +23,11 @@ public record Zone(String name, @Nullable ZoneId id, int fixedSeconds) {
     private static final Set<String> NAMES = Set.copyOf(ZoneId.getAvailableZoneIds());
     private static final Map<String, Integer> FIXED_HOURS =
             Map.of("EST", -5, "MST", -7, "HST", -10);
+
+    /** The links of the IANA database that the Java runtime omits. */
+    private static final Map<String, String> LINKS =
+            Map.of("ROC", "Asia/Taipei", "GMT+0", "Etc/GMT", "GMT-0", "Etc/GMT");
+
     private static final DateTimeFormatter SHORT_NAME =
             DateTimeFormatter.ofPattern("zzz", Locale.US);
 
@@ -42,8 +47,9 @@ public record Zone(String name, @Nullable ZoneId id, int fixedSeconds) {
         if (name.equals(LOCAL.name)) return LOCAL;
         Integer hours = FIXED_HOURS.get(name);
         if (hours != null) return fixed(name, 3600 * hours);
-        return NAMES.contains(name) && !name.equals(UTC.name)
-                ? new Zone(name, ZoneId.of(name), 0)
+        String id = LINKS.getOrDefault(name, name);
+        return NAMES.contains(id) && !name.equals(UTC.name)
+                ? new Zone(name, ZoneId.of(id), 0)
                 : UTC;
     }
 
