@@ -42,8 +42,9 @@ final class SumAccumulator implements Accumulator {
 
     private void addDouble(double value) {
         double next = sum + value;
-        compensation +=
-                Math.abs(sum) >= Math.abs(value) ? (sum - next) + value : (value - next) + sum;
+        if (Double.isFinite(sum) && Double.isFinite(value))
+            compensation +=
+                    Math.abs(sum) >= Math.abs(value) ? (sum - next) + value : (value - next) + sum;
         sum = next;
     }
 
@@ -65,6 +66,8 @@ final class SumAccumulator implements Accumulator {
 
     @Override
     public @Nullable Object result(AggregateCall call) {
+        // Only LogQL has infinite samples. After an overflow, the compensation is not finite.
+        if (Double.isInfinite(sum) && Double.isFinite(compensation)) return sum;
         boolean fitsLong = high == low >> 63;
         boolean isSum = call.kind() != AggregateCall.Kind.AVG;
         if (isSum && fitsLong && !hasDoubles) return low;

@@ -84,6 +84,8 @@ class LogQlEdgeCasesIT {
                     p=2 n=x ¶ p=2 n=1 → | logfmt | (p="1" and n > 0) or p="2" | __error__="" → 2
                     text ¶ {"c":"10.0.0.1"} ¶ {"c":"11.0.0.1"} ¶ {"c":"11.0.0.1",x → | json | c=ip("10.0.0.0/8") → 124
                     c= ¶ d=1 → | logfmt --keep-empty | c!=ip("::1") → 1
+                    {"o":{"n":NaN},"v":1} ¶ {"v":1} ¶ {"v":2} → | json | __error__!="" or v="2" → 13
+                    {"o":{"n":NaN},"v":1} ¶ {"v":1} ¶ {"v":2} → | json | v!="1" → 13
                     job 1 done ¶ a job 2 done ¶ job 3 done twice → |> "job <_> done" → 12
                     {"v":1} ¶ v=1 ¶ {"v":1,x ¶ v=2 → | json | logfmt | v="1" | __error__!="" → 23
                     """)
@@ -155,6 +157,10 @@ class LogQlEdgeCasesIT {
                     v=NaN ¶ v=2 ¶ v=-Inf → max_over_time({} | logfmt | unwrap v [1m]) by () → {}2.0
                     v=NaN → max_over_time({} | logfmt | unwrap v [1m]) by () → {}NaN
                     v=NaN ¶ v=2 → sum(sum_over_time({} | logfmt | unwrap v [1m])) → {}NaN
+                    v=1 ¶ v=2 ¶ v=Inf ¶ v=4 ¶ v=5 → sum(sum_over_time({} | logfmt | unwrap v [1m])) → {}Infinity
+                    v=1 ¶ v=-Inf ¶ v=3 → avg_over_time({} | logfmt | unwrap v [1m]) by () → {}-Infinity
+                    v=Inf ¶ v=-Inf → sum(rate({} | logfmt | unwrap v [1m])) → {}NaN
+                    v=Inf ¶ v=NaN → sum(sum_over_time({} | logfmt | unwrap v [1m])) → {}NaN
                     v=2 ¶ v=Inf → last_over_time({} | logfmt | unwrap v [1m]) by () → {}Infinity
                     v=1 ¶ v=NaN ¶ v=2 → quantile_over_time(0.5, {} | logfmt | unwrap v [1m]) by () → {}1.0
                     v=a1 ¶ v=a2 → sum by (v) (label_replace(count_over_time({} | logfmt [1m]), "v", "$1", "v", "(.).")) → {v=a}2.0
