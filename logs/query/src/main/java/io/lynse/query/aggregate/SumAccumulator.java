@@ -67,7 +67,9 @@ final class SumAccumulator implements Accumulator {
     @Override
     public @Nullable Object result(AggregateCall call) {
         // Only LogQL has infinite samples. After an overflow, the compensation is not finite.
-        if (Double.isInfinite(sum) && Double.isFinite(compensation)) return sum;
+        if (call.kind() == AggregateCall.Kind.SUM
+                && Double.isInfinite(sum)
+                && Double.isFinite(compensation)) return sum;
         boolean fitsLong = high == low >> 63;
         boolean isSum = call.kind() != AggregateCall.Kind.AVG;
         if (isSum && fitsLong && !hasDoubles) return low;
