@@ -1,6 +1,5 @@
 package io.lynse.alerts;
 
-import io.lynse.alerts.template.AlertTemplate;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.NamePatterns;
@@ -8,6 +7,7 @@ import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.execution.DistributedQueries;
+import io.lynse.query.logql.AlertTemplate;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.MetricResult;
 import io.lynse.query.logql.Series;

@@ -4,11 +4,11 @@ import io.lynse.alerts.AlertRule;
 import io.lynse.alerts.LogQlOptions;
 import io.lynse.alerts.LogQlOptions.Origin;
 import io.lynse.alerts.rulefile.YamlMap.InvalidNodeException;
-import io.lynse.alerts.template.PrometheusDuration;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Checksums;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.logql.PrometheusDuration;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;

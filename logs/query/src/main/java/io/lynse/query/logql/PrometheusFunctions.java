@@ -1,4 +1,4 @@
-package io.lynse.alerts.template;
+package io.lynse.query.logql;
 
 import static io.lynse.query.logql.template.Parameter.ANY;
 import static io.lynse.query.logql.template.Parameter.STRING;

@@ -1,4 +1,4 @@
-package io.lynse.alerts.template;
+package io.lynse.query.logql;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.lynse.alerts.template;
+package io.lynse.query.logql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,4 +1,4 @@
-package io.lynse.alerts.template;
+package io.lynse.query.logql;
 
 import io.lynse.query.logql.template.GoTemplate;
 import io.lynse.query.logql.template.LabelMap;
