@@ -60,6 +60,6 @@ public class AlertRoutes {
                 gate,
                 deadline ->
                         backend.catalog()
-                                .requireFormatLevel(FormatLevel.LOGQL_TEMPLATES, deadline));
+                                .requireFormatLevel(FormatLevel.LOKI, deadline));
     }
 }

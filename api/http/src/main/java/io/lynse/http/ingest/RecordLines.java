@@ -15,8 +15,10 @@ final class RecordLines extends InputStream {
 
     private enum State {
         LINE_START,
-        /** After a bracket that starts a line. The next byte decides whether it is removed. */
+        /** After a bracket that starts a line. It is withheld until a record follows. */
         BRACKET,
+        /** After a withheld bracket and brace, which can also start a text. */
+        BRACKET_AND_BRACE,
         /** After a record, or after a comma of the array. */
         BETWEEN_RECORDS,
         RECORD,
@@ -29,8 +31,8 @@ final class RecordLines extends InputStream {
     private final InputStream in;
     private final byte[] input = new byte[BUFFER_BYTES];
 
-    /** A byte of the input becomes at most two. */
-    private final byte[] output = new byte[2 * BUFFER_BYTES];
+    /** A byte of the input becomes at most two, and two withheld bytes can precede them. */
+    private final byte[] output = new byte[2 * BUFFER_BYTES + 2];
 
     private int position;
     private int end;
@@ -63,8 +65,7 @@ final class RecordLines extends InputStream {
             end = 0;
             int count = in.read(input);
             if (count < 0) {
-                if (state == State.BRACKET) output[end++] = '[';
-                state = State.TEXT;
+                continueAsText();
                 return end > 0;
             }
             for (int i = 0; i < count; i++) accept(input[i]);
@@ -73,8 +74,13 @@ final class RecordLines extends InputStream {
     }
 
     private void accept(byte next) {
-        if (state == State.BRACKET && next != '{') output[end++] = '[';
+        if (state == State.BRACKET_AND_BRACE && (next == '"' || next == '}' || next == ' ')) {
+            inArray = true;
+            startRecordOrText((byte) '{');
+            output[end++] = '{';
+        }
         if (next == '\n') {
+            continueAsText();
             state = State.LINE_START;
             inArray = false;
             output[end++] = next;
@@ -89,9 +95,13 @@ final class RecordLines extends InputStream {
                 startRecordOrText(next);
             }
             case BRACKET -> {
-                inArray = next == '{';
-                startRecordOrText(next);
+                if (next == '{') {
+                    state = State.BRACKET_AND_BRACE;
+                    return;
+                }
+                continueAsText();
             }
+            case BRACKET_AND_BRACE -> continueAsText();
             case BETWEEN_RECORDS -> {
                 if (inArray && next == ']') inArray = false;
                 else if (!inArray || (next != ',' && next != ' ')) continueAfterRecord(next);
@@ -110,6 +120,13 @@ final class RecordLines extends InputStream {
             case TEXT -> {}
         }
         output[end++] = next;
+    }
+
+    /** Writes the withheld bytes, if any. */
+    private void continueAsText() {
+        if (state == State.BRACKET || state == State.BRACKET_AND_BRACE) output[end++] = '[';
+        if (state == State.BRACKET_AND_BRACE) output[end++] = '{';
+        state = State.TEXT;
     }
 
     private void continueAfterRecord(byte next) {
