@@ -30,6 +30,7 @@ public final class LabelColumns {
      * leading digit.
      */
     public static String spelling(String field) {
+        if (isLabelName(field)) return field;
         var label = new StringBuilder(field.length() + 1);
         for (int at = 0; at < field.length(); at = field.offsetByCodePoints(at, 1)) {
             char next = field.charAt(at);
@@ -37,6 +38,15 @@ public final class LabelColumns {
             label.append(next < 128 && Character.isLetterOrDigit(next) ? next : '_');
         }
         return label.toString();
+    }
+
+    private static boolean isLabelName(String field) {
+        for (int at = 0; at < field.length(); at++) {
+            char next = field.charAt(at);
+            boolean isLetter = (next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z');
+            if (!isLetter && next != '_' && (at == 0 || next < '0' || next > '9')) return false;
+        }
+        return true;
     }
 
     /** Returns the names of the columns that can supply a label, best first. */

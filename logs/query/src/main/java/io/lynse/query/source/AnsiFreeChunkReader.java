@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,7 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     private @Nullable BitSet colouredRows;
     private @Nullable LineParser parser;
     private @Nullable Set<String> fieldNames;
+    private @Nullable Set<String> extractedNames;
 
     public AnsiFreeChunkReader(ChunkReader stored, int size) {
         this.stored = stored;
@@ -68,6 +70,7 @@ public final class AnsiFreeChunkReader implements ChunkReader {
 
     private @Nullable FieldColumn correctedColumn(String field) {
         FieldColumn column = stored.column(field);
+        if (!extractedNames().contains(field) && !hasColouredValue(column)) return column;
         var corrected = new DecodedColumn(size);
         var event = new LogEvent();
         for (int row = 0; row < size; row++) {
@@ -80,6 +83,28 @@ public final class AnsiFreeChunkReader implements ChunkReader {
             if (value != null) corrected.set(row, value);
         }
         return corrected.isEmpty() ? null : corrected;
+    }
+
+    /** Returns the names of the fields that the coloured lines have without their sequences. */
+    private Set<String> extractedNames() {
+        if (extractedNames == null) {
+            var names = new HashSet<String>();
+            var event = new LogEvent();
+            BitSet rows = colouredRows();
+            for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
+                extractAgain(row, event);
+                for (int i = 0; i < event.fieldCount(); i++) names.add(event.field(i).name());
+            }
+            extractedNames = names;
+        }
+        return extractedNames;
+    }
+
+    private boolean hasColouredValue(@Nullable FieldColumn column) {
+        return column != null
+                && colouredRows().stream()
+                        .mapToObj(row -> column.value(column.code(row)))
+                        .anyMatch(value -> value != null && isColoured(value));
     }
 
     @Override

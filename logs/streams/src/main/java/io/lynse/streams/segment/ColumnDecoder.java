@@ -54,6 +54,7 @@ final class ColumnDecoder implements FieldColumn {
     private int[] codes = NONE;
 
     private int[] sparseRows = NONE;
+    private int lastPosition;
     private @Nullable Object @Nullable [] decoded;
     private @Nullable ByteCursor rowsFrame;
     private byte[] searchedText = {};
@@ -129,8 +130,22 @@ final class ColumnDecoder implements FieldColumn {
             readRows();
         }
         if (sparseRows.length == 0) return codes[row];
-        int position = Arrays.binarySearch(sparseRows, row);
-        return position < 0 ? ABSENT : codes[position];
+        int position = sparsePosition(row);
+        return position < sparseRows.length && sparseRows[position] == row
+                ? codes[position]
+                : ABSENT;
+    }
+
+    /** Returns the position of the first sparse row that is not before the given row. */
+    private int sparsePosition(int row) {
+        // Most callers ask for ascending rows, so the answer is the last one or its successor.
+        if (lastPosition < sparseRows.length && sparseRows[lastPosition] < row) lastPosition++;
+        if ((lastPosition < sparseRows.length && sparseRows[lastPosition] < row)
+                || (lastPosition > 0 && sparseRows[lastPosition - 1] >= row)) {
+            int found = Arrays.binarySearch(sparseRows, row);
+            lastPosition = found < 0 ? -found - 1 : found;
+        }
+        return lastPosition;
     }
 
     @Override
@@ -145,14 +160,14 @@ final class ColumnDecoder implements FieldColumn {
     @Override
     public void retain(BitSet rows, IntPredicate acceptsCode) {
         // Each value occurs in a row, so only a selection of all rows is certain to need each test.
-        if (!dense || rows.nextClearBit(0) < chunkRows) {
+        if (rows.nextClearBit(0) < chunkRows || (!dense && acceptsCode.test(ABSENT))) {
             FieldColumn.super.retain(rows, acceptsCode);
             return;
         }
         var accepted = new BitSet();
         for (int code = 1; code < codeCount(); code++)
             if (acceptsCode.test(code)) accepted.set(code - 1);
-        if (accepted.cardinality() < info.valueCount()) rows.and(rowsWith(accepted));
+        if (!dense || accepted.cardinality() < info.valueCount()) rows.and(rowsWith(accepted));
     }
 
     /** Returns the rows that have one of the values, which are given by their indexes. */

@@ -4,6 +4,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.query.aggregate.DerivedKey;
 import io.lynse.query.budget.QueryWork;
+import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +30,10 @@ import java.util.function.Predicate;
 public record StoredLabel(String name, boolean inSelector) implements DerivedKey {
     /** The name of an event's stream. No client can set this label. */
     public static final String TENANT = "__tenant_id__";
+
+    /** The labels that an event can have without a field of their name. */
+    private static final Set<String> DERIVED =
+            Set.of(LogEvent.INDEX, DetectedLevel.LABEL, ServiceName.LABEL);
 
     public static StoredLabel inSelector(String name) {
         return new StoredLabel(name, true);
@@ -55,9 +61,12 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
      * @param onlyValue the only text that passes the test, if that is known
      */
     public ChunkFilter filter(@Nullable String onlyValue, Predicate<String> test) {
+        // The names of the tenant and of the built-in columns start with an underscore.
+        boolean needsField = inSelector && !DERIVED.contains(name) && !name.startsWith("_");
         ChunkFilter byLabel =
                 ChunkFilter.ofChunks(
                         (stream, reader, rows) -> {
+                            if (needsField && !test.test("")) retainCandidates(reader, rows, onlyValue, test);
                             Map<LabelSource, BitSet> parts = partition(stream, reader, rows);
                             rows.clear();
                             parts.forEach(
@@ -70,6 +79,20 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
         return inSelector && onlyValue != null && SourceMatcher.isNamedBy(name)
                 ? byLabel.or(SourceMatcher.filter(name, onlyValue))
                 : byLabel;
+    }
+
+    /**
+     * Keeps the rows in which any field of this spelling passes the test. That is cheaper than
+     * finding the field that is each row's label.
+     */
+    private void retainCandidates(
+            ChunkReader reader, BitSet rows, @Nullable String onlyValue, Predicate<String> test) {
+        var candidates = new BitSet();
+        for (String field : new LabelColumns(reader).fields(name)) {
+            LabelSource source = LabelSource.ofFields(List.of(field));
+            candidates.or(matches(source, reader, (BitSet) rows.clone(), onlyValue, test));
+        }
+        rows.and(candidates);
     }
 
     private Map<LabelSource, BitSet> partition(String stream, ChunkReader reader, BitSet rows) {

@@ -47,14 +47,19 @@ public final class LogSelection {
                 selector.stream().filter(each -> !each.name().equals(StoredLabel.TENANT)).toList();
         tenants = selector.stream().filter(each -> each.name().equals(StoredLabel.TENANT)).toList();
         selector.stream()
-                // The level comes last, because it can need the line.
-                .sorted(Comparator.comparing(each -> each.name().equals(DetectedLevel.LABEL)))
+                .sorted(Comparator.comparingInt(LogSelection::cost))
                 .map(
                         each ->
                                 StoredLabel.inSelector(each.name())
                                         .filter(each.onlyValue(), each.test()))
                 .forEach(filter -> filters.add(new ChunkStage(filter)));
         steps.forEach(this::add);
+    }
+
+    /** An equality can rule out a whole chunk, and the level can need the line. */
+    private static int cost(LabelFilter.Text matcher) {
+        if (matcher.name().equals(DetectedLevel.LABEL)) return 2;
+        return matcher.onlyValue() == null ? 1 : 0;
     }
 
     private void add(PipelineStep step) {
