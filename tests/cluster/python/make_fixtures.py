@@ -5,7 +5,7 @@ Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
-lifecycle-cluster.zip, indexes.zip, options.zip or logql-rules.zip. The default is all of them.
+lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip or loki-pushes.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -954,6 +954,28 @@ def make_event_ids(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"events": len(documents), "exchanges": [query], "bulk": "".join(documents)})
 
 
+def make_loki_pushes(servers: Servers, archive: Path) -> None:
+    """The first half of the content ids is in the manifest, and the second half only in the log."""
+    entries: list[Json] = [[f"{1_800_000_000 + n}000000000", f"Größe n={n}", {"trace": f"t{n}"}] for n in range(40)]
+
+    def push_of(values: list[Json]) -> Json:
+        return {"streams": [{"stream": {"index": "app", "job": "shop"}, "values": values}]}
+
+    start_log_node(servers)
+    send(NODE_PORT, "/loki/api/v1/push", push_of(entries[:20]))
+    servers.stop()
+    start_log_node(servers)
+    manifests = set(servers.folder.glob("node/**/manifest_*"))
+    send(NODE_PORT, "/loki/api/v1/push", push_of(entries[20:]))
+    request = {"q": "from app"}
+    query = {"path": "/api/v1/query", "request": request,
+             "response": json.loads(send(NODE_PORT, "/api/v1/query", request))["data"]}
+    servers.kill()
+    require(bool(manifests) and manifests == set(servers.folder.glob("node/**/manifest_*")),
+            "the last writes were flushed; run the script again")
+    write_archive(servers.folder, archive, {"events": len(entries), "exchanges": [query], "push": push_of(entries)})
+
+
 def write_single_node_cluster(folder: Path, groups: int) -> None:
     port = EQUAL_NODE_PORTS["node-1"]
     (folder / "node-1.yaml").write_text(f"""\
@@ -1430,6 +1452,7 @@ def main() -> None:
               "changes-node.zip": make_changes_node, "changes-cluster.zip": make_changes_cluster,
               "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster,
               "indexes.zip": make_indexes, "options.zip": make_options, "logql-rules.zip": make_logql_rules,
+              "loki-pushes.zip": make_loki_pushes,
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):

@@ -37,11 +37,11 @@ public final class FormatLevel {
      */
     public static final int SCORERS = 7;
 
-    /** Also LogQL templates with functions, and alert rules in LogQL. */
-    public static final int LOGQL_TEMPLATES = 8;
+    /** Also alert rules in LogQL, and the content ids of Loki entries. */
+    public static final int LOKI = 8;
 
     /** The level of this build. */
-    public static final int LATEST = LOGQL_TEMPLATES;
+    public static final int LATEST = LOKI;
 
     private FormatLevel() {}
 }

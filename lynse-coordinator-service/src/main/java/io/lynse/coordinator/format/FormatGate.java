@@ -240,7 +240,7 @@ public final class FormatGate {
             case FormatLevel.SCORERS ->
                     "multivectors, scorers, Unicode names, and filters with value sets, polygons or"
                             + " analyzed text";
-            case FormatLevel.LOGQL_TEMPLATES -> "alert rules in LogQL";
+            case FormatLevel.LOKI -> "alert rules in LogQL, and ids of Loki entries";
             case FormatLevel.ROW_CHANGES ->
                     "row updates, typed filters, IDF weights, aliases and collection properties";
             default -> "text search, attached vectors, blobs and paged reads";

@@ -12,7 +12,7 @@ public enum IdKind {
     GIVEN(EntryType.APPEND_EVENTS_WITH_IDS, FormatLevel.EVENT_IDS),
 
     /** The id is the result of a {@link ContentHasher}. */
-    CONTENT(EntryType.APPEND_DISTINCT_EVENTS, FormatLevel.LOGQL_TEMPLATES);
+    CONTENT(EntryType.APPEND_DISTINCT_EVENTS, FormatLevel.LOKI);
 
     private final EntryType entryType;
     private final int formatLevel;

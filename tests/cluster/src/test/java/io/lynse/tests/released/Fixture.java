@@ -79,6 +79,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have a node with LogQL alert rules. */
     static final List<String> LOGQL_RULE_VERSIONS = List.of("v12");
 
+    /** The format versions that have a node with the content ids of Loki pushes. */
+    static final List<String> CONTENT_ID_VERSIONS = List.of("v12");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;

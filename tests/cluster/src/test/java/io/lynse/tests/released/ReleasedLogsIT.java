@@ -100,6 +100,23 @@ class ReleasedLogsIT {
     }
 
     @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#CONTENT_ID_VERSIONS")
+    void storedContentIdsStillPreventRepeatedLokiEntries(String version) throws IOException {
+        Fixture fixture = unpackInPlace(version, "loki-pushes.zip");
+        byte[] push =
+                fixture.expected().required("push").toString().getBytes(StandardCharsets.UTF_8);
+
+        try (Server node = start("node", Map.of())) {
+            assertSameData(fixture, node);
+
+            Map<String, String> headers = Map.of("Content-Type", "application/json");
+            assertThat(node.api().send("POST", "/loki/api/v1/push", headers, push).status())
+                    .isEqualTo(204);
+            assertThat(eventCount(node)).isEqualTo(recordedEventCount(fixture));
+        }
+    }
+
+    @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#INDEX_VERSIONS")
     void wordFiltersAndSeveralGraphsOpen(String version) throws IOException {
         Fixture fixture = unpackInPlace(version, "indexes.zip");
