@@ -58,8 +58,6 @@ public class AlertRoutes {
                 store,
                 loop,
                 gate,
-                deadline ->
-                        backend.catalog()
-                                .requireFormatLevel(FormatLevel.LOKI, deadline));
+                deadline -> backend.catalog().requireFormatLevel(FormatLevel.LOKI, deadline));
     }
 }

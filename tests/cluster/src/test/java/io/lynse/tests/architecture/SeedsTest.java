@@ -20,7 +20,7 @@ class SeedsTest {
     private static final Pattern CHANGING_SEED =
             Pattern.compile(
                     "new (?:Splittable)?Random\\(\\)|(?:seed =|SEED"
-                        + " =|seed\",|Random\\()\\s*System\\.(?:nano|current)Time");
+                            + " =|seed\",|Random\\()\\s*System\\.(?:nano|current)Time");
 
     @Test
     void noUnitOrIntegrationTestHasAChangingSeed() throws IOException {

@@ -66,7 +66,8 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
         ChunkFilter byLabel =
                 ChunkFilter.ofChunks(
                         (stream, reader, rows) -> {
-                            if (needsField && !test.test("")) retainCandidates(reader, rows, onlyValue, test);
+                            if (needsField && !test.test(""))
+                                retainCandidates(reader, rows, onlyValue, test);
                             Map<LabelSource, BitSet> parts = partition(stream, reader, rows);
                             rows.clear();
                             parts.forEach(
