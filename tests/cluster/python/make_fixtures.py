@@ -956,9 +956,9 @@ def make_event_ids(servers: Servers, archive: Path) -> None:
 
 def make_loki_pushes(servers: Servers, archive: Path) -> None:
     """The first half of the content ids is in the manifest, and the second half only in the log."""
-    entries: list[Json] = [[f"{1_800_000_000 + n}000000000", f"Größe n={n}", {"trace": f"t{n}"}] for n in range(40)]
+    entries: list[Any] = [[f"{1_800_000_000 + n}000000000", f"Größe n={n}", {"trace": f"t{n}"}] for n in range(40)]
 
-    def push_of(values: list[Json]) -> Json:
+    def push_of(values: list[Any]) -> Json:
         return {"streams": [{"stream": {"index": "app", "job": "shop"}, "values": values}]}
 
     start_log_node(servers)
