@@ -247,6 +247,13 @@ public record ClusterImage(
                 .findFirst();
     }
 
+    /** Returns the collection whose first generation had this id. */
+    public Optional<CollectionImage> collectionByOrigin(CollectionId origin) {
+        return collections.values().stream()
+                .filter(collection -> collection.origin().equals(origin))
+                .findFirst();
+    }
+
     /** Returns the collection that has this alias. */
     public Optional<CollectionImage> collectionByAlias(CollectionName alias) {
         return collections.values().stream()

@@ -13,17 +13,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * A collection as the metadata records it.
  *
+ * @param id the id of the current generation, which the shard groups use
  * @param dimension the vector dimension, or 0 until the first insert
  * @param indexMode the requested index, or null if there is none
  * @param indexParameters the index parameters as a JSON object, with the client's names
  * @param nextId the first integer id that has not been allocated
  * @param vectorFields the named vector fields, sorted by name
  * @param aliases the other names of the collection in its database, sorted
+ * @param origin the id of the first generation, which identifies the collection until it is dropped
+ * @param resharding the move to a new generation, until the unused generation is dropped
  */
 public record CollectionImage(
         CollectionId id,
@@ -37,7 +41,9 @@ public record CollectionImage(
         long nextId,
         List<VectorField> vectorFields,
         List<String> aliases,
-        CollectionProperties properties) {
+        CollectionProperties properties,
+        CollectionId origin,
+        @Nullable Resharding resharding) {
 
     public static final String NO_PARAMETERS = "{}";
 
@@ -51,6 +57,37 @@ public record CollectionImage(
         if (nextId < 0) {
             throw new IllegalArgumentException("next_id must not be negative: " + nextId);
         }
+    }
+
+    /** Creates a collection that was never resharded. */
+    public CollectionImage(
+            CollectionId id,
+            CollectionName name,
+            int dimension,
+            ElementType elementType,
+            @Nullable String description,
+            @Nullable IndexMode indexMode,
+            String indexParameters,
+            BucketTable table,
+            long nextId,
+            List<VectorField> vectorFields,
+            List<String> aliases,
+            CollectionProperties properties) {
+        this(
+                id,
+                name,
+                dimension,
+                elementType,
+                description,
+                indexMode,
+                indexParameters,
+                table,
+                nextId,
+                vectorFields,
+                aliases,
+                properties,
+                id,
+                null);
     }
 
     /** Creates a collection without named vector fields, aliases and properties. */
@@ -87,6 +124,43 @@ public record CollectionImage(
         return new CollectionInfo(id, name, dimension, elementType, description, indexMode);
     }
 
+    public Generation generation() {
+        return new Generation(id, table);
+    }
+
+    /** Returns the collection as it is addressed in one of its generations. */
+    public CollectionImage in(Generation generation) {
+        return with(generation, resharding);
+    }
+
+    /** Returns the resharding, which must exist. */
+    public Resharding requireResharding() {
+        return Objects.requireNonNull(resharding);
+    }
+
+    /** Sets or ends the resharding. The switch also changes the id and the table. */
+    public CollectionImage withResharding(@Nullable Resharding next) {
+        return with(next == null ? generation() : next.current(), next);
+    }
+
+    private CollectionImage with(Generation generation, @Nullable Resharding next) {
+        return new CollectionImage(
+                generation.id(),
+                name,
+                dimension,
+                elementType,
+                description,
+                indexMode,
+                indexParameters,
+                generation.table(),
+                nextId,
+                vectorFields,
+                aliases,
+                properties,
+                origin,
+                next);
+    }
+
     CollectionImage withDimension(int fixed) {
         return new CollectionImage(
                 id,
@@ -100,7 +174,9 @@ public record CollectionImage(
                 nextId,
                 vectorFields,
                 aliases,
-                properties);
+                properties,
+                origin,
+                resharding);
     }
 
     CollectionImage withDescription(String text) {
@@ -116,7 +192,9 @@ public record CollectionImage(
                 nextId,
                 vectorFields,
                 aliases,
-                properties);
+                properties,
+                origin,
+                resharding);
     }
 
     CollectionImage withIndex(@Nullable IndexMode mode, String parameters) {
@@ -132,7 +210,9 @@ public record CollectionImage(
                 nextId,
                 vectorFields,
                 aliases,
-                properties);
+                properties,
+                origin,
+                resharding);
     }
 
     public CollectionImage withNextId(long next) {
@@ -148,7 +228,9 @@ public record CollectionImage(
                 next,
                 vectorFields,
                 aliases,
-                properties);
+                properties,
+                origin,
+                resharding);
     }
 
     /** Adds a field, or replaces the one with the same name. */
@@ -168,7 +250,9 @@ public record CollectionImage(
                 nextId,
                 fields,
                 aliases,
-                properties);
+                properties,
+                origin,
+                resharding);
     }
 
     CollectionImage withAliases(List<String> names) {
@@ -184,7 +268,9 @@ public record CollectionImage(
                 nextId,
                 vectorFields,
                 names,
-                properties);
+                properties,
+                origin,
+                resharding);
     }
 
     CollectionImage withProperties(CollectionProperties changed) {
@@ -200,6 +286,8 @@ public record CollectionImage(
                 nextId,
                 vectorFields,
                 aliases,
-                changed);
+                changed,
+                origin,
+                resharding);
     }
 }

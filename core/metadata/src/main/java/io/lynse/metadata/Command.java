@@ -47,6 +47,21 @@ public sealed interface Command {
 
     record ChangeProperties(CollectionId collection, PropertyChange change) implements Command {}
 
+    /** Declares a hidden generation with this number of shard groups. */
+    record StartResharding(CollectionId collection, int shards) implements Command {}
+
+    /**
+     * Moves a resharding to a phase. Before the switch, it also gets a new version.
+     *
+     * @param origin see {@link CollectionImage#origin}
+     * @param version the command is rejected if the resharding has another version
+     */
+    record AdvanceResharding(CollectionId origin, long version, Resharding.Phase next)
+            implements Command {}
+
+    /** Ends a complete or cancelled resharding. The unused generation counts as dropped. */
+    record FinishResharding(CollectionId origin, long version) implements Command {}
+
     /** Drops a collection. Has no effect if it does not exist. */
     record DropCollection(CollectionName name) implements Command {}
 

@@ -90,6 +90,9 @@ public sealed interface Decision {
                     Command.ChangeAliases _,
                     Command.DefineCollection _,
                     Command.ChangeProperties _,
+                    Command.StartResharding _,
+                    Command.AdvanceResharding _,
+                    Command.FinishResharding _,
                     Command.AddGroup _,
                     Command.AddReplica _,
                     Command.RemoveReplica _,
@@ -144,20 +147,27 @@ public sealed interface Decision {
                             id,
                             collection ->
                                     DefinitionRules.changeProperties(image, collection, change));
+            case Command.StartResharding(CollectionId id, int shards) ->
+                    onCollection(
+                            image,
+                            id,
+                            collection -> ReshardingRules.start(image, collection, shards));
+            case Command.AdvanceResharding advance -> ReshardingRules.advance(image, advance);
+            case Command.FinishResharding finish -> ReshardingRules.finish(image, finish);
             case Command.FixDimension(CollectionId id, int dimension) ->
                     onCollection(image, id, collection -> fixDimension(collection, dimension));
             case Command.SetIndex(CollectionId id, var mode, String parameters) ->
-                    onCollection(
+                    onIndexes(
                             image,
                             id,
                             _ -> accepted(new MetadataRecord.IndexSet(id, mode, parameters)));
             case Command.CreateVectorField(CollectionId id, var field) ->
-                    onCollection(
+                    onIndexes(
                             image,
                             id,
                             collection -> VectorFieldDecisions.create(image, collection, field));
             case Command.SetVectorFieldIndex set ->
-                    onCollection(
+                    onIndexes(
                             image,
                             set.collection(),
                             collection -> VectorFieldDecisions.setIndex(collection, set));
@@ -562,6 +572,15 @@ public sealed interface Decision {
         return image.collection(id)
                 .map(decide)
                 .orElseGet(() -> rejected(new LynseError.NotFound("collection", id.toString())));
+    }
+
+    private static Decision onIndexes(
+            ClusterImage image, CollectionId id, Function<CollectionImage, Decision> decide) {
+        return onCollection(
+                image,
+                id,
+                collection ->
+                        ReshardingRules.unlessCopying(collection, () -> decide.apply(collection)));
     }
 
     static Decision accepted(MetadataRecord record) {

@@ -109,6 +109,8 @@ final class ImageUpdate {
                 change(group, old -> old.marked(MemberImage.NONE, ReplicaState.STALE, floorLsn));
                 logSettings = settings;
             }
+            case MetadataRecord.ReshardingChanged(CollectionId origin, var resharding) ->
+                    changeResharding(origin, resharding);
             case MetadataRecord.LeaseChanged(LeaseImage next) -> lease = next;
             // A known coordinator keeps its position.
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) ->
@@ -116,9 +118,28 @@ final class ImageUpdate {
             case MetadataRecord.CoordinatorRetired(LeaseImage.Holder process) ->
                     coordinators.remove(process);
         }
+        return build(base.metaEpoch() + (record.raisesMetaEpoch() ? 1 : 0));
+    }
+
+    /** Returns the image with another state of a resharding, at the same version. */
+    ClusterImage withResharding(CollectionId origin, Resharding resharding) {
+        changeResharding(origin, resharding);
+        return build(base.metaEpoch());
+    }
+
+    private void changeResharding(CollectionId origin, @Nullable Resharding resharding) {
+        editCollections()
+                .replaceAll(
+                        (_, old) ->
+                                old.origin().equals(origin) ? old.withResharding(resharding) : old);
+        if (resharding != null)
+            nextCollectionId = Math.max(nextCollectionId, resharding.target().id().value() + 1);
+    }
+
+    private ClusterImage build(long metaEpoch) {
         return new ClusterImage(
                 base.clusterId(),
-                base.metaEpoch() + (record.raisesMetaEpoch() ? 1 : 0),
+                metaEpoch,
                 base.bucketCount(),
                 durability,
                 databases,

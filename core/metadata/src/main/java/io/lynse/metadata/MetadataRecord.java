@@ -30,6 +30,10 @@ public sealed interface MetadataRecord {
 
     record CollectionDropped(CollectionId collection) implements MetadataRecord {}
 
+    /** A resharding started, changed its phase or ended. */
+    record ReshardingChanged(CollectionId origin, @Nullable Resharding resharding)
+            implements MetadataRecord {}
+
     record DimensionFixed(CollectionId collection, int dimension) implements MetadataRecord {}
 
     record IndexSet(CollectionId collection, @Nullable IndexMode mode, String parameters)
@@ -131,6 +135,7 @@ public sealed interface MetadataRecord {
                     DatabaseDropped _,
                     CollectionDeclared _,
                     CollectionDropped _,
+                    ReshardingChanged _,
                     DimensionFixed _,
                     IndexSet _,
                     VectorFieldSet _,

@@ -1,5 +1,6 @@
 package io.lynse.error;
 
+import io.lynse.model.CollectionId;
 import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -70,6 +71,20 @@ public sealed interface LynseError {
         @Override
         public String message() {
             return reason;
+        }
+    }
+
+    /**
+     * This generation of a collection does not accept the request, because the collection is being
+     * resharded. Nothing was changed. The result is not final: either the generation is opened
+     * again, or the metadata names its successor.
+     */
+    record Sealed(CollectionId generation) implements LynseError {
+        public static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+        @Override
+        public String message() {
+            return "the collection is switching to its new shards; retry the request";
         }
     }
 

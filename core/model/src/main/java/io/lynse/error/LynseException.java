@@ -33,6 +33,7 @@ public final class LynseException extends RuntimeException {
         return switch (error) {
             case LynseError.Unavailable _,
                     LynseError.Overloaded _,
+                    LynseError.Sealed _,
                     LynseError.NotPrimary _,
                     LynseError.StaleEpoch _,
                     LynseError.DeadlineExceeded _,

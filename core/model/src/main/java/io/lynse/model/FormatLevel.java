@@ -40,8 +40,11 @@ public final class FormatLevel {
     /** Also alert rules in LogQL, and the content ids of Loki entries. */
     public static final int LOKI = 8;
 
+    /** Also resharding, changes of the replication factor, and spreading a host's events. */
+    public static final int RESHARDING = 9;
+
     /** The level of this build. */
-    public static final int LATEST = LOKI;
+    public static final int LATEST = RESHARDING;
 
     private FormatLevel() {}
 }

@@ -1,6 +1,7 @@
 package io.lynse.wire;
 
 import io.lynse.error.LynseError;
+import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.v1.ErrorDetail;
@@ -50,6 +51,7 @@ public final class ErrorWire {
                     out.getPayloadTooLargeBuilder().setBytes(bytes).setLimit(limit);
             case LynseError.DeadlineExceeded(var reason) ->
                     out.getDeadlineExceededBuilder().setReason(reason);
+            case LynseError.Sealed(var id) -> out.getSealedBuilder().setCollectionId(id.value());
             case LynseError.KeyReused() -> out.setKeyReused(KeyReused.getDefaultInstance());
             case LynseError.Internal(var reason) -> out.getInternalBuilder().setReason(reason);
             case LynseError.PartialWrite partial ->
@@ -104,6 +106,8 @@ public final class ErrorWire {
                             detail.getPayloadTooLarge().getLimit());
             case DEADLINE_EXCEEDED ->
                     new LynseError.DeadlineExceeded(detail.getDeadlineExceeded().getReason());
+            case SEALED ->
+                    new LynseError.Sealed(new CollectionId(detail.getSealed().getCollectionId()));
             case KEY_REUSED -> new LynseError.KeyReused();
             case INTERNAL -> new LynseError.Internal(detail.getInternal().getReason());
             case PARTIAL_WRITE ->

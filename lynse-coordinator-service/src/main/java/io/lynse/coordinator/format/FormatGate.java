@@ -241,6 +241,7 @@ public final class FormatGate {
                     "multivectors, scorers, Unicode names, and filters with value sets, polygons or"
                             + " analyzed text";
             case FormatLevel.LOKI -> "alert rules in LogQL, and ids of Loki entries";
+            case FormatLevel.RESHARDING -> "resharding and changes of the replication factor";
             case FormatLevel.ROW_CHANGES ->
                     "row updates, typed filters, IDF weights, aliases and collection properties";
             default -> "text search, attached vectors, blobs and paged reads";

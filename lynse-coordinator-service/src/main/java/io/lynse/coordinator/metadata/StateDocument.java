@@ -45,9 +45,9 @@ import java.util.TreeSet;
  * floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and
  * {@code index_parameters}. A cluster of equal nodes also has {@code topology}. Recorded log
  * settings are in {@code log_settings}. Once the cluster has a confirmed format level, the document
- * has {@code format_level}, and a collection may have {@code vector_fields}, {@code aliases} and
- * {@code properties}. The cache file then has version 2. The version in {@code /cluster_info} stays
- * 1, because clients can ignore the added keys.
+ * has {@code format_level}, and a collection may have {@code vector_fields}, {@code aliases},
+ * {@code properties}, {@code origin_id} and {@code resharding}. The cache file then has version 2.
+ * The version in {@code /cluster_info} stays 1, because clients can ignore the added keys.
  */
 public final class StateDocument {
 
@@ -77,18 +77,18 @@ public final class StateDocument {
                 .forEach(
                         (name, collection) -> {
                             Map<String, @Nullable Object> entry = collection(collection, false);
-                            BucketTable table = collection.table();
-                            entry.put(
-                                    "bucket_groups",
-                                    table.groups().stream().map(ShardGroupId::value).toList());
-                            if (!table.equals(
-                                    BucketTable.striped(table.groups(), table.bucketCount()))) {
-                                entry.put("bucket_numbers", numbers(table));
-                            }
+                            putCompact(entry, collection.table());
                             collections.put(name, entry);
                         });
         document.put("collections", collections);
         return document;
+    }
+
+    static void putCompact(Map<String, @Nullable Object> entry, BucketTable table) {
+        entry.put("bucket_groups", table.groups().stream().map(ShardGroupId::value).toList());
+        if (!table.equals(BucketTable.striped(table.groups(), table.bucketCount()))) {
+            entry.put("bucket_numbers", numbers(table));
+        }
     }
 
     private static String numbers(BucketTable table) {
@@ -157,6 +157,10 @@ public final class StateDocument {
         if (!collection.aliases().isEmpty()) out.put("aliases", collection.aliases());
         if (!collection.properties().isEmpty())
             out.put("properties", collection.properties().values());
+        if (!collection.origin().equals(collection.id()))
+            out.put("origin_id", collection.origin().value());
+        if (collection.resharding() != null)
+            out.put("resharding", ReshardingDocument.of(collection.resharding()));
         out.put("bucket_count", collection.table().bucketCount());
         // All integer ids are routed the same way, so there is no routing mode to record.
         out.put("integer_id_routing", null);
@@ -313,9 +317,9 @@ public final class StateDocument {
         String mode = entry.get("index_mode").text();
         ConfigValue parameters = entry.get("index_parameters");
         String parametersText = parameters.text();
+        long id = entry.get("collection_id").required("expected a whole number").integer(0L);
         return new CollectionImage(
-                new CollectionId(
-                        entry.get("collection_id").required("expected a whole number").integer(0L)),
+                new CollectionId(id),
                 new CollectionName(key.substring(0, slash), key.substring(slash + 1)),
                 entry.get("dim").integer(0),
                 elementType(entry.get("dtypes")),
@@ -337,7 +341,10 @@ public final class StateDocument {
                         .map(VectorFieldDocument::field)
                         .toList(),
                 entry.get("aliases").elements().stream().map(ConfigValue::requiredText).toList(),
-                properties(entry.get("properties")));
+                properties(entry.get("properties")),
+                new CollectionId(entry.get("origin_id").integer(id)),
+                ReshardingDocument.resharding(
+                        entry.get("resharding"), generation -> table(generation, groups)));
     }
 
     private static CollectionProperties properties(ConfigValue object) {

@@ -76,6 +76,8 @@ public final class HttpErrors {
             case LynseError.KeyReused _ -> new HttpError(422, "idempotency_key_reused");
             case LynseError.Overloaded overloaded ->
                     new HttpError(429, "overloaded", overloaded.retryAfter());
+            case LynseError.Sealed _ ->
+                    new HttpError(503, "unavailable", LynseError.Sealed.RETRY_AFTER);
             case LynseError.Unavailable unavailable ->
                     new HttpError(503, "unavailable", unavailable.retryAfter());
             case LynseError.NotPrimary _, LynseError.StaleEpoch _ ->

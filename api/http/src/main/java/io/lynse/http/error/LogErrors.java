@@ -171,7 +171,7 @@ public final class LogErrors {
             case LynseError.Unavailable unavailable ->
                     new LogError(
                             503, "NOT_ENOUGH_REPLICAS", message, null, unavailable.retryAfter());
-            case LynseError.NotPrimary _, LynseError.StaleEpoch _ ->
+            case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Sealed _ ->
                     new LogError(503, "NOT_ENOUGH_REPLICAS", message);
             case LynseError.DeadlineExceeded _ -> new LogError(504, "QUERY_TIMEOUT", message);
             case LynseError.OutcomeUnknown _ when LogBackend.isShortOfReplicas(error) ->

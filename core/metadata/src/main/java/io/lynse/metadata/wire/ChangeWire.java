@@ -60,6 +60,10 @@ public final class ChangeWire {
                     out.setAliasesChanged(AliasWire.message(change));
             case MetadataRecord.PropertiesChanged(var id, var change) ->
                     out.setPropertiesChanged(DefinitionWire.message(id, change));
+            case MetadataRecord.ReshardingChanged(var origin, var resharding) -> {
+                var changed = out.getReshardingChangedBuilder().setOrigin(origin.value());
+                if (resharding != null) changed.setResharding(ReshardingWire.message(resharding));
+            }
             case MetadataRecord.FormatLevelRaised(int level) -> out.setFormatLevelRaised(level);
             case MetadataRecord.DescriptionUpdated(var id, var text) ->
                     out.getDescriptionUpdatedBuilder()
@@ -162,6 +166,14 @@ public final class ChangeWire {
                     new MetadataRecord.PropertiesChanged(
                             new CollectionId(message.getPropertiesChanged().getCollectionId()),
                             DefinitionWire.change(message.getPropertiesChanged()));
+            case RESHARDING_CHANGED -> {
+                var changed = message.getReshardingChanged();
+                yield new MetadataRecord.ReshardingChanged(
+                        new CollectionId(changed.getOrigin()),
+                        changed.hasResharding()
+                                ? ReshardingWire.resharding(changed.getResharding())
+                                : null);
+            }
             case FORMAT_LEVEL_RAISED ->
                     new MetadataRecord.FormatLevelRaised(message.getFormatLevelRaised());
             case DESCRIPTION_UPDATED ->

@@ -76,6 +76,15 @@ public final class CommandWire {
                     out.setDefineCollection(DefinitionWire.message(name, definition));
             case Command.ChangeProperties(var id, var change) ->
                     out.setChangeProperties(DefinitionWire.message(id, change));
+            case Command.StartResharding(var id, int shards) ->
+                    out.getStartReshardingBuilder().setCollectionId(id.value()).setShards(shards);
+            case Command.AdvanceResharding(var origin, long version, var next) ->
+                    out.getAdvanceReshardingBuilder()
+                            .setOrigin(origin.value())
+                            .setVersion(version)
+                            .setNext(ReshardingWire.phase(next));
+            case Command.FinishResharding(var origin, long version) ->
+                    out.getFinishReshardingBuilder().setOrigin(origin.value()).setVersion(version);
             case Command.RaiseFormatLevel(int level) -> out.setRaiseFormatLevel(level);
             case Command.UpdateDescription(var id, var text) ->
                     out.getUpdateDescriptionBuilder()
@@ -209,6 +218,21 @@ public final class CommandWire {
                     new Command.ChangeProperties(
                             new CollectionId(message.getChangeProperties().getCollectionId()),
                             DefinitionWire.change(message.getChangeProperties()));
+            case START_RESHARDING ->
+                    new Command.StartResharding(
+                            new CollectionId(message.getStartResharding().getCollectionId()),
+                            message.getStartResharding().getShards());
+            case ADVANCE_RESHARDING -> {
+                var advance = message.getAdvanceResharding();
+                yield new Command.AdvanceResharding(
+                        new CollectionId(advance.getOrigin()),
+                        advance.getVersion(),
+                        ReshardingWire.phase(advance.getNext()));
+            }
+            case FINISH_RESHARDING ->
+                    new Command.FinishResharding(
+                            new CollectionId(message.getFinishResharding().getOrigin()),
+                            message.getFinishResharding().getVersion());
             case RAISE_FORMAT_LEVEL -> new Command.RaiseFormatLevel(message.getRaiseFormatLevel());
             case UPDATE_DESCRIPTION ->
                     new Command.UpdateDescription(

@@ -173,6 +173,10 @@ public final class ImageWire {
         collection
                 .vectorFields()
                 .forEach(field -> out.addVectorFields(EntryWire.vectorField(field)));
+        if (!collection.origin().equals(collection.id()))
+            out.setOrigin(collection.origin().value());
+        if (collection.resharding() != null)
+            out.setResharding(ReshardingWire.message(collection.resharding()));
         if (collection.description() != null) out.setDescription(collection.description());
         if (collection.indexMode() != null) out.setIndexMode(collection.indexMode().text());
         return out.build();
@@ -191,7 +195,11 @@ public final class ImageWire {
                 message.getNextId(),
                 message.getVectorFieldsList().stream().map(EntryWire::vectorField).toList(),
                 message.getAliasesList(),
-                DefinitionWire.properties(message.getPropertiesList()));
+                DefinitionWire.properties(message.getPropertiesList()),
+                new CollectionId(message.getOrigin() == 0 ? message.getId() : message.getOrigin()),
+                message.hasResharding()
+                        ? ReshardingWire.resharding(message.getResharding())
+                        : null);
     }
 
     static MetadataVectorField vectorField(CollectionId id, VectorField field) {
@@ -210,7 +218,7 @@ public final class ImageWire {
      * Encodes a bucket table. Nearly all tables are striped, and those need only the group names
      * and the bucket count.
      */
-    private static MetadataBuckets buckets(BucketTable table) {
+    static MetadataBuckets buckets(BucketTable table) {
         var out = MetadataBuckets.newBuilder().setCount(table.bucketCount());
         table.groups().forEach(group -> out.addGroups(group.value()));
         if (!table.equals(BucketTable.striped(table.groups(), table.bucketCount()))) {
@@ -223,7 +231,7 @@ public final class ImageWire {
         return out.build();
     }
 
-    private static BucketTable buckets(MetadataBuckets message) {
+    static BucketTable buckets(MetadataBuckets message) {
         List<ShardGroupId> groups =
                 message.getGroupsList().stream().map(ShardGroupId::new).toList();
         if (message.getNumbers().isEmpty()) return BucketTable.striped(groups, message.getCount());

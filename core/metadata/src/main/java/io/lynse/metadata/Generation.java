@@ -1,0 +1,6 @@
+package io.lynse.metadata;
+
+import io.lynse.model.CollectionId;
+
+/** One stored copy of a collection. Its routing never changes, so its id versions the routing. */
+public record Generation(CollectionId id, BucketTable table) {}
