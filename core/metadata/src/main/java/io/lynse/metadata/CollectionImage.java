@@ -128,6 +128,13 @@ public record CollectionImage(
         return new Generation(id, table);
     }
 
+    /** Returns the generations that the shard groups store: one, or two during a resharding. */
+    public List<Generation> generations() {
+        return resharding == null
+                ? List.of(generation())
+                : List.of(resharding.source(), resharding.target());
+    }
+
     /** Returns the collection as it is addressed in one of its generations. */
     public CollectionImage in(Generation generation) {
         return with(generation, resharding);

@@ -32,10 +32,10 @@ public final class ReshardingRules {
             String reason =
                     running.isSwitched()
                             ? "collection %s still keeps the data from before its last resharding;"
-                                  + " wait until it is dropped, or run lynse cluster reshard %s"
-                                  + " --finish"
+                                    + " wait until it is dropped, or run lynse cluster reshard %s"
+                                    + " --finish"
                             : "collection %s is already being resharded; wait, or run lynse cluster"
-                                  + " reshard %s --cancel";
+                                    + " reshard %s --cancel";
             String name = collection.name().toString();
             return Optional.of(new LynseError.Conflict(reason.replace("%s", name)));
         }
@@ -135,6 +135,13 @@ public final class ReshardingRules {
             }
         }
         return safe;
+    }
+
+    /** Returns whether the later image has a generation from a switch after the earlier image. */
+    public static boolean hasSwitched(ClusterImage earlier, ClusterImage later) {
+        return later.collections().values().stream()
+                .filter(collection -> !collection.id().equals(collection.origin()))
+                .anyMatch(collection -> earlier.collection(collection.id()).isEmpty());
     }
 
     private static Decision atVersion(

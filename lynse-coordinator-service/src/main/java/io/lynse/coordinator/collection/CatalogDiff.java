@@ -4,12 +4,16 @@ import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.metadata.Generation;
+import io.lynse.metadata.Resharding;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.reshard.CollectionAccess.Mode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +81,8 @@ final class CatalogDiff {
                 image.collections().values().stream()
                         .filter(collection -> collection.table().groups().contains(group))
                         .toList();
-        addDrops(image, declared, actual, stored.keySet(), repairs);
+        addDrops(image, group, actual, stored.keySet(), repairs);
+        addAccessRepairs(image, actual, stored.keySet(), repairs);
         for (String database : image.databases()) {
             if (!actual.databases().contains(database)) {
                 repairs.add(new CatalogRepair.CreateDatabase(database));
@@ -86,6 +91,9 @@ final class CatalogDiff {
         for (CollectionImage collection : declared) {
             CollectionInfo info = stored.get(collection.id());
             if (info == null) {
+                // A missing source tells the resharding that the metadata predates the switch.
+                Resharding resharding = collection.resharding();
+                if (resharding != null && !resharding.isSwitched()) continue;
                 repairs.add(new CatalogRepair.Create(collection));
             } else {
                 addUpdates(collection, info, actual.indexParameters().get(info.id()), repairs);
@@ -104,12 +112,16 @@ final class CatalogDiff {
     /** Adds the drops. They must come first, because a new collection may reuse a dropped name. */
     private static void addDrops(
             ClusterImage image,
-            List<CollectionImage> declared,
+            ShardGroupId group,
             GroupCatalog actual,
             Set<CollectionId> stored,
             List<CatalogRepair> repairs) {
         Set<CollectionId> known =
-                declared.stream().map(CollectionImage::id).collect(Collectors.toSet());
+                image.collections().values().stream()
+                        .flatMap(collection -> collection.generations().stream())
+                        .filter(generation -> generation.table().groups().contains(group))
+                        .map(Generation::id)
+                        .collect(Collectors.toSet());
         stored.stream()
                 .filter(id -> !known.contains(id))
                 .sorted(Comparator.comparingLong(CollectionId::value))
@@ -117,6 +129,38 @@ final class CatalogDiff {
         for (String database : actual.databases()) {
             if (!image.databases().contains(database)) {
                 repairs.add(new CatalogRepair.DropDatabase(database, image.nextCollectionId()));
+            }
+        }
+    }
+
+    /**
+     * Corrects the access that a restore or a forced promotion has left. Before a switch, only the
+     * resharding changes the access.
+     */
+    private static void addAccessRepairs(
+            ClusterImage image,
+            GroupCatalog actual,
+            Set<CollectionId> stored,
+            List<CatalogRepair> repairs) {
+        for (CollectionImage collection : image.collections().values()) {
+            Resharding resharding = collection.resharding();
+            if (resharding != null && !resharding.isSwitched()) continue;
+            long version = resharding == null ? image.metaEpoch() : resharding.version();
+            for (Generation generation : collection.generations()) {
+                CollectionId id = generation.id();
+                var wanted =
+                        new CollectionAccess(
+                                id.equals(collection.id()) ? Mode.OPEN : Mode.RETIRED, version);
+                CollectionAccess access =
+                        actual.access().getOrDefault(id, CollectionAccess.INITIAL);
+                if (!stored.contains(id) || access.mode() == wanted.mode()) continue;
+                // A restored group can be ahead of the image, in a later resharding.
+                repairs.add(
+                        new CatalogRepair.SetAccess(
+                                id,
+                                access.allowsChangeTo(wanted)
+                                        ? wanted
+                                        : new CollectionAccess(wanted.mode(), image.metaEpoch())));
             }
         }
     }

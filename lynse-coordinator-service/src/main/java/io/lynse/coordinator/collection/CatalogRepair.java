@@ -3,6 +3,7 @@ package io.lynse.coordinator.collection;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.reshard.CollectionAccess;
 
 /**
  * One change that makes a primary's catalog match the cluster metadata. Every repair is idempotent.
@@ -22,6 +23,8 @@ public sealed interface CatalogRepair {
     record Create(CollectionImage collection) implements CatalogRepair {}
 
     record Drop(CollectionId collection) implements CatalogRepair {}
+
+    record SetAccess(CollectionId collection, CollectionAccess access) implements CatalogRepair {}
 
     record SetIndex(CollectionImage collection) implements CatalogRepair {}
 

@@ -13,6 +13,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.DefinitionRules;
+import io.lynse.metadata.Generation;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.AliasChange;
@@ -287,11 +288,9 @@ public final class CollectionService {
             throw new LynseException(AliasChange.nameIsAlias(name));
         }
         LeaseEpoch lease = propose(new Command.DropCollection(name), deadline).lease();
-        drop(
-                existing.get().table().groups(),
-                OutgoingEntry.drop(existing.get().id()),
-                lease,
-                deadline);
+        for (Generation generation : existing.get().generations()) {
+            drop(generation.table().groups(), OutgoingEntry.drop(generation.id()), lease, deadline);
+        }
         return true;
     }
 

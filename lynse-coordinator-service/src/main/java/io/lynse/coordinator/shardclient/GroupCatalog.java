@@ -4,6 +4,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 
 import java.util.List;
 import java.util.Map;
@@ -14,12 +15,22 @@ import java.util.Map;
  * @param indexParameters the configured index parameters of each collection; absent if the node
  *     does not report them
  * @param vectorFields the named fields of each collection that has any, sorted by name
+ * @param access the access of each collection; absent means {@link CollectionAccess#INITIAL}
  */
 public record GroupCatalog(
         List<String> databases,
         List<CollectionInfo> collections,
         Map<CollectionId, IndexParameters> indexParameters,
-        Map<CollectionId, List<VectorField>> vectorFields) {
+        Map<CollectionId, List<VectorField>> vectorFields,
+        Map<CollectionId, CollectionAccess> access) {
+    /** Creates a catalog whose collections were never resharded. */
+    public GroupCatalog(
+            List<String> databases,
+            List<CollectionInfo> collections,
+            Map<CollectionId, IndexParameters> indexParameters,
+            Map<CollectionId, List<VectorField>> vectorFields) {
+        this(databases, collections, indexParameters, vectorFields, Map.of());
+    }
 
     /** Creates a catalog without named vector fields. */
     public GroupCatalog(
@@ -34,5 +45,6 @@ public record GroupCatalog(
         collections = List.copyOf(collections);
         indexParameters = Map.copyOf(indexParameters);
         vectorFields = Map.copyOf(vectorFields);
+        access = Map.copyOf(access);
     }
 }

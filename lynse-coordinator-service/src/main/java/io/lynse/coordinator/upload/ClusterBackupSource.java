@@ -6,6 +6,8 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.error.LynseException;
 import io.lynse.maintenance.backup.BackupSource;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.ReshardingRules;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.StoredImage;
@@ -53,16 +55,21 @@ public final class ClusterBackupSource implements BackupSource {
 
     /**
      * The image is taken after the manifests, so that its id counters are above every stored row. A
-     * group that is added in the meantime causes another round.
+     * group that is added in the meantime causes another round. So does the switch of a resharding,
+     * because earlier manifests can lack the rows of the new generation.
      */
     @Override
     public UploadedState upload(Deadline deadline, Consumer<String> progress) {
         var keys = new LinkedHashMap<ShardGroupId, String>();
-        List<ShardGroupId> pending = List.copyOf(authority.image().groups().keySet());
+        ClusterImage before = authority.confirmedImage(deadline.atMost(METADATA_TIMEOUT));
+        List<ShardGroupId> pending = List.copyOf(before.groups().keySet());
         while (true) {
             List<String> uploaded = uploadAll(pending, deadline, progress);
             for (int i = 0; i < pending.size(); i++) keys.put(pending.get(i), uploaded.get(i));
             StoredImage image = images.storeNow(deadline.atMost(METADATA_TIMEOUT));
+            ClusterImage after = authority.image();
+            if (ReshardingRules.hasSwitched(before, after)) keys.clear();
+            before = after;
             pending = image.groups().stream().filter(group -> !keys.containsKey(group)).toList();
             if (pending.isEmpty()) return new UploadedState(image, List.copyOf(keys.values()));
         }

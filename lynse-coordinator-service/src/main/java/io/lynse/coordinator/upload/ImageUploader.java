@@ -6,6 +6,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.ReshardingRules;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.UploadReport;
@@ -73,6 +74,10 @@ public final class ImageUploader implements AutoCloseable {
         this.claims = claims;
     }
 
+    public boolean hasStore() {
+        return store != null;
+    }
+
     public void start() {
         if (store != null) task.start();
     }
@@ -113,7 +118,9 @@ public final class ImageUploader implements AutoCloseable {
         if (lease == null) return Optional.of(UploadReport.inactive(location));
         KnownImage last = knownUnder(lease);
         if (last == null) return Optional.of(new UploadReport(location, 1, 0, null, lastError));
-        boolean pending = ImageChange.between(last.image(), authority.image()) != ImageChange.NONE;
+        boolean pending =
+                ImageChange.between(last.image(), ReshardingRules.forRestore(authority.image()))
+                        != ImageChange.NONE;
         Duration age = Duration.ofNanos(pending ? System.nanoTime() - upToDateNanos : 0);
         return Optional.of(
                 new UploadReport(location, pending ? 1 : 0, 0, age, lastError)
@@ -149,7 +156,7 @@ public final class ImageUploader implements AutoCloseable {
         KnownImage last = lastError.isEmpty() ? knownUnder(lease) : null;
         if (last == null) last = readNewest(target, lease);
         long startNanos = System.nanoTime();
-        ClusterImage image = authority.image();
+        ClusterImage image = ReshardingRules.forRestore(authority.image());
         ImageChange change =
                 last == null ? ImageChange.SCHEMA : ImageChange.between(last.image(), image);
         boolean deferred =

@@ -65,7 +65,8 @@ final class CatalogGroup {
                     collections.putIfAbsent(
                             declared.id(), new Collection(declared.info(), new TreeMap<>()));
             case CatalogRepair.Drop(CollectionId dropped) -> collections.remove(dropped);
-            case CatalogRepair.SetIndex _,
+            case CatalogRepair.SetAccess _,
+                    CatalogRepair.SetIndex _,
                     CatalogRepair.DefineVectorField _,
                     CatalogRepair.SetDescription _ -> {}
         }
