@@ -11,11 +11,13 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.Generation;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
+import io.lynse.metadata.Resharding;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.AliasAction;
 import io.lynse.model.AliasChange;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -154,6 +157,38 @@ class StateDocumentTest {
         ClusterImage read = StateDocument.image(new ConfigValue("", compact(image)));
         assertThat(read.aliasesOf(target.database()))
                 .isEqualTo(Map.of("live", target.collection()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void imageRoundTripsDuringAndAfterResharding(Resharding.Phase phase) {
+        ClusterImage during = resharding(phase);
+        ClusterImage after =
+                during.apply(new MetadataRecord.ReshardingChanged(new CollectionId(1), null));
+        assertThat(StateDocument.image(new ConfigValue("", compact(during)))).isEqualTo(during);
+        assertThat(StateDocument.image(new ConfigValue("", compact(after)))).isEqualTo(after);
+    }
+
+    @Test
+    void errorNamesAnUnknownPhaseOfAResharding() {
+        ObjectNode tree = compact(resharding(Resharding.Phase.COPYING));
+        ((ObjectNode) tree.at("/collections/docs~1articles/resharding")).put("phase", "merging");
+        assertThatThrownBy(() -> StateDocument.image(new ConfigValue("", tree)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("resharding.phase")
+                .hasMessageContaining("merging");
+    }
+
+    private static ClusterImage resharding(Resharding.Phase phase) {
+        Generation source = IMAGE.collections().firstEntry().getValue().generation();
+        var target =
+                new Generation(
+                        new CollectionId(2),
+                        BucketTable.striped(List.of(new ShardGroupId("sg1")), 4));
+        return IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING))
+                .apply(
+                        new MetadataRecord.ReshardingChanged(
+                                source.id(), new Resharding(phase, 1L << 40, source, target)));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.Generation;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
@@ -20,6 +21,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
+import io.lynse.metadata.Resharding;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.AliasAction;
 import io.lynse.model.AliasChange;
@@ -50,6 +52,7 @@ import io.lynse.wire.v1.MetadataImage;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import java.time.Duration;
@@ -139,6 +142,9 @@ class MetadataWireTest {
 
     static final List<Command> COMMANDS =
             List.of(
+                    new Command.StartResharding(ONE, 5),
+                    new Command.AdvanceResharding(ONE, 1L << 40, Resharding.Phase.SEALING),
+                    new Command.FinishResharding(ONE, 1L << 40),
                     new Command.ChangeAliases(ALIASES),
                     new Command.ChangeProperties(ONE, PROPERTIES),
                     new Command.DefineCollection(
@@ -200,6 +206,8 @@ class MetadataWireTest {
 
     static final List<MetadataRecord> RECORDS =
             List.of(
+                    new MetadataRecord.ReshardingChanged(ONE, resharding(Resharding.Phase.COPYING)),
+                    new MetadataRecord.ReshardingChanged(ONE, null),
                     new MetadataRecord.AliasesChanged(ALIASES),
                     new MetadataRecord.PropertiesChanged(ONE, PROPERTIES),
                     new MetadataRecord.VectorFieldSet(ONE, FIELD),
@@ -289,6 +297,23 @@ class MetadataWireTest {
                                 .orElseThrow()
                                 .properties())
                 .isEqualTo(PROPERTIES.set());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void roundTripsImageDuringAndAfterResharding(Resharding.Phase phase) {
+        ClusterImage during =
+                image(FULL, BARE)
+                        .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING))
+                        .apply(new MetadataRecord.ReshardingChanged(ONE, resharding(phase)));
+        ClusterImage after = during.apply(new MetadataRecord.ReshardingChanged(ONE, null));
+        assertThat(ImageWire.fromBytes(ImageWire.toBytes(during))).isEqualTo(during);
+        assertThat(ImageWire.fromBytes(ImageWire.toBytes(after))).isEqualTo(after);
+    }
+
+    private static Resharding resharding(Resharding.Phase phase) {
+        var target = new Generation(new CollectionId(1001), BucketTable.striped(List.of(SG1), 8));
+        return new Resharding(phase, 1L << 40, FULL.generation(), target);
     }
 
     @Test
