@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lynse.model.CollectionId;
 import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -42,6 +43,7 @@ class GrpcErrorsTest {
                         new LynseError.Conflict("dimension 3 is fixed"),
                         Status.Code.FAILED_PRECONDITION),
                 new Case(new LynseError.KeyReused(), Status.Code.FAILED_PRECONDITION),
+                new Case(new LynseError.Sealed(new CollectionId(7)), Status.Code.UNAVAILABLE),
                 new Case(
                         new LynseError.Unavailable("no primary", Duration.ofMillis(1_500)),
                         Status.Code.UNAVAILABLE),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpErrors.HttpError;
+import io.lynse.model.CollectionId;
 import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -48,6 +49,11 @@ class HttpErrorsTest {
                             429,
                             "overloaded",
                             Duration.ofSeconds(2)),
+                    arguments(
+                            new LynseError.Sealed(new CollectionId(7)),
+                            503,
+                            "unavailable",
+                            Duration.ofSeconds(1)),
                     arguments(
                             new LynseError.Unavailable("x", Duration.ofSeconds(3)),
                             503,
