@@ -121,7 +121,7 @@ public record CollectionImage(
     }
 
     public CollectionInfo info() {
-        return new CollectionInfo(id, name, dimension, elementType, description, indexMode);
+        return new CollectionInfo(origin, name, dimension, elementType, description, indexMode, id);
     }
 
     public Generation generation() {

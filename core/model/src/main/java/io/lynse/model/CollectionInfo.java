@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of a collection, without statistics.
  *
+ * @param id identifies the collection until it is dropped, also across a resharding
  * @param dimension the vector dimension, or 0 until the first insert
  * @param indexMode the requested index, or null if there is none
+ * @param generation the id of the stored copy, which a resharding replaces
  */
 public record CollectionInfo(
         CollectionId id,
@@ -17,7 +19,19 @@ public record CollectionInfo(
         int dimension,
         ElementType elementType,
         @Nullable String description,
-        @Nullable IndexMode indexMode) {
+        @Nullable IndexMode indexMode,
+        CollectionId generation) {
+
+    /** Describes a collection that was never resharded, or one generation in a shard group. */
+    public CollectionInfo(
+            CollectionId id,
+            CollectionName name,
+            int dimension,
+            ElementType elementType,
+            @Nullable String description,
+            @Nullable IndexMode indexMode) {
+        this(id, name, dimension, elementType, description, indexMode, id);
+    }
 
     /** Returns the metric that orders the search results of this collection. */
     public Metric metric() {

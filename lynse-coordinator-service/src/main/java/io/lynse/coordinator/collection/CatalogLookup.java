@@ -85,7 +85,8 @@ public final class CatalogLookup {
      *
      * <p>If the request fails because the collection was dropped, it is retried on the collection
      * that has the name now. Nothing is applied twice, because the effects of the first attempt
-     * were dropped with the old collection.
+     * were dropped with the old collection. It also follows a resharding; see {@link
+     * #withCurrentGeneration}.
      *
      * @throws LynseException NotFound if no collection has the name any more, or any failure of the
      *     request
@@ -94,13 +95,41 @@ public final class CatalogLookup {
         while (true) {
             CollectionImage collection = require(name);
             try {
-                return request.apply(collection);
+                return withCurrentGeneration(collection, request);
             } catch (LynseException failed) {
-                if (stillExists(collection.id(), failed.error() instanceof LynseError.NotFound)) {
+                if (authority.image().collectionByOrigin(collection.origin()).isPresent()) {
                     throw failed;
                 }
             }
         }
+    }
+
+    /**
+     * Runs a request, and repeats it if a resharding has replaced the generation.
+     *
+     * <p>Effects survive a resharding. The request is therefore repeated only after Sealed or
+     * NotFound, which a request must not throw once it may have changed anything.
+     */
+    public <T> T withCurrentGeneration(
+            CollectionImage known, Function<CollectionImage, T> request) {
+        CollectionImage collection = known;
+        while (true) {
+            try {
+                return request.apply(collection);
+            } catch (LynseException failed) {
+                collection = successorAfter(failed.error(), collection).orElseThrow(() -> failed);
+            }
+        }
+    }
+
+    private Optional<CollectionImage> successorAfter(LynseError error, CollectionImage used) {
+        boolean missing = error instanceof LynseError.NotFound;
+        if (!missing && !(error instanceof LynseError.Sealed)) return Optional.empty();
+        ClusterImage image = authority.image();
+        // This also lets the local image show a drop.
+        if (missing && image.collection(used.id()).isPresent()) image = confirmedImage();
+        return image.collectionByOrigin(used.origin())
+                .filter(current -> current.id().value() > used.id().value());
     }
 
     /**
@@ -114,7 +143,7 @@ public final class CatalogLookup {
                 collection -> {
                     boolean fits =
                             collection.dimension() == 0 || collection.dimension() == dimension;
-                    if (!fits && !probablyStillExists(collection.id())) {
+                    if (!fits && !probablyStillExists(collection.origin())) {
                         throw new LynseException(
                                 new LynseError.NotFound("collection", collection.id().toString()));
                     }
@@ -122,24 +151,19 @@ public final class CatalogLookup {
                 });
     }
 
-    private boolean stillExists(CollectionId id, boolean confirm) {
-        if (authority.image().collection(id).isEmpty()) return false;
-        return !confirm || confirmedImage().collection(id).isPresent();
-    }
-
     /**
      * Checks whether a collection still exists after a dimension mismatch. A mismatch is almost
      * always a client error and tends to repeat, so the metadata owners are consulted at most once
      * per second. If they are unavailable, the local image is trusted.
      */
-    private boolean probablyStillExists(CollectionId id) {
+    private boolean probablyStillExists(CollectionId origin) {
         long now = System.nanoTime();
         if (now - lastMismatchCheckNanos < MISMATCH_CHECK_INTERVAL.toNanos()) return true;
         lastMismatchCheckNanos = now;
         try {
             return authority
                     .confirmedImage(Deadline.after(MISMATCH_CHECK_INTERVAL))
-                    .collection(id)
+                    .collectionByOrigin(origin)
                     .isPresent();
         } catch (LynseException unavailable) {
             return true;
@@ -173,7 +197,7 @@ public final class CatalogLookup {
                 .or(
                         () ->
                                 confirmedImage()
-                                        .collection(collection.id())
+                                        .collectionByOrigin(collection.origin())
                                         .flatMap(latest -> latest.vectorField(field)))
                 .orElseThrow(
                         () ->

@@ -1,12 +1,15 @@
 package io.lynse.coordinator.collection;
 
 import io.lynse.coordinator.routing.FailureReports;
+import io.lynse.coordinator.routing.GenerationWrite;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.GroupCalls.Result;
 import io.lynse.coordinator.shardclient.EntryOutcome;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
@@ -18,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /**
  * Sends schema changes and compactions to shard groups as log entries. The calls are idempotent:
@@ -51,28 +56,40 @@ final class SchemaCalls {
 
     /**
      * Compacts the groups in parallel. Unlike a schema change, a failed compaction is not retried
-     * by reconciliation.
+     * by reconciliation. If a resharding replaces the generation meanwhile, all its new groups are
+     * compacted.
      *
      * @return the number of rows removed
      * @throws LynseException the first failure; OutcomeUnknown if some group was or may have been
      *     compacted
      */
-    long compact(List<ShardGroupId> targets, OutgoingEntry compaction, Deadline deadline) {
+    long compact(
+            CollectionImage collection,
+            Supplier<ClusterImage> image,
+            Supplier<byte[]> writeIds,
+            Deadline deadline) {
         long removed = 0;
         boolean partlyApplied = false;
         LynseError first = null;
-        for (Result<Long> result :
-                groups.inParallel(targets, group -> apply(group, compaction, null, deadline))) {
-            switch (result) {
-                case Result.Done<Long>(Long rows) -> {
-                    removed += rows;
-                    partlyApplied = true;
-                }
-                case Result.Failed<Long>(LynseError error) -> {
-                    partlyApplied |= error instanceof LynseError.OutcomeUnknown;
-                    if (first == null) first = error;
+        Optional<GenerationWrite> next = Optional.of(GenerationWrite.first(collection, false));
+        while (next.isPresent()) {
+            GenerationWrite write = next.get();
+            boolean moved = false;
+            first = null;
+            for (Result<Long> result : compactGroups(write, writeIds.get(), deadline)) {
+                switch (result) {
+                    case Result.Done<Long>(Long rows) -> {
+                        removed += rows;
+                        partlyApplied = true;
+                    }
+                    case Result.Failed<Long>(LynseError error) -> {
+                        partlyApplied |= error instanceof LynseError.OutcomeUnknown;
+                        moved |= error instanceof LynseError.Sealed;
+                        if (first == null) first = error;
+                    }
                 }
             }
+            next = moved ? write.successor(image.get()) : Optional.empty();
         }
         if (first == null) return removed;
         var failed = new LynseException(first);
@@ -81,13 +98,28 @@ final class SchemaCalls {
                 : failed;
     }
 
+    private List<Result<Long>> compactGroups(
+            GenerationWrite write, byte[] writeId, Deadline deadline) {
+        var attempt = append(OutgoingEntry.compact(write.collection().id(), writeId), null);
+        return groups.inParallel(
+                write.collection().table().groups(),
+                group ->
+                        reportingFailure(
+                                group,
+                                () ->
+                                        groups.write(
+                                                write, group, ATTEMPT_TIMEOUT, deadline, attempt)));
+    }
+
     private long apply(
-            ShardGroupId group,
-            OutgoingEntry entry,
-            @Nullable LeaseEpoch lease,
-            Deadline deadline) {
+            ShardGroupId group, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
+        return reportingFailure(
+                group, () -> groups.write(group, ATTEMPT_TIMEOUT, deadline, append(entry, lease)));
+    }
+
+    private long reportingFailure(ShardGroupId group, Supplier<Long> write) {
         try {
-            return groups.write(group, ATTEMPT_TIMEOUT, deadline, append(entry, lease));
+            return write.get();
         } catch (LynseException failed) {
             failureReports.reportCatalog(group);
             throw failed;

@@ -88,14 +88,17 @@ record ClusterVectorFields(
                 collection -> {
                     Runnable requireRows =
                             () ->
-                                    reads.read(
+                                    catalog.withCurrentGeneration(
                                             collection,
-                                            new RowSelection.ById(batch.ids()),
-                                            false,
-                                            false,
-                                            memory,
-                                            ReadContext.defaults(),
-                                            deadline);
+                                            current ->
+                                                    reads.read(
+                                                            current,
+                                                            new RowSelection.ById(batch.ids()),
+                                                            false,
+                                                            false,
+                                                            memory,
+                                                            ReadContext.defaults(),
+                                                            deadline));
                     switch (batch) {
                         case AttachmentBatch.Sparse sparse ->
                                 writes.attachSparse(

@@ -148,7 +148,13 @@ final class ClusterWrites implements WriteOperations {
      * ids can be generated.
      */
     private long lowestFreeId(CollectionImage collection, Deadline deadline) {
-        long highest = reads.stats(collection, false, ReadContext.defaults(), deadline).maxId();
+        long highest =
+                catalog.withCurrentGeneration(
+                                collection,
+                                current ->
+                                        reads.stats(
+                                                current, false, ReadContext.defaults(), deadline))
+                        .maxId();
         return highest == Long.MAX_VALUE ? highest : highest + 1;
     }
 

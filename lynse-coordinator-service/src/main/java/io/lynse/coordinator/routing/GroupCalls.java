@@ -125,6 +125,21 @@ public final class GroupCalls implements AutoCloseable {
                 group, Needs.ACTIVE_MEMBERS, attemptTimeout, deadline, _ -> false, attempt);
     }
 
+    /**
+     * Sends a client's write to one generation of a collection, and waits while that is sealed.
+     *
+     * @throws LynseException as for the other overload; Sealed only if the generation was replaced
+     *     and certainly never applies the write
+     */
+    public <T> T write(
+            GenerationWrite write,
+            ShardGroupId group,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Attempt<EntryOutcome<T>> attempt) {
+        return writes.writeWithRetry(write, group, attemptTimeout, deadline, attempt);
+    }
+
     /** Returns whether the group is known or suspected to be down. Does not block. */
     public boolean mayBeDown(ShardGroupId group) {
         return caller.mayBeDown(group);

@@ -119,8 +119,8 @@ final class NodeCaller implements AutoCloseable {
     void reportFailure(ShardGroupId group, String uri, LynseError failure) {
         switch (failure) {
             case LynseError.NotFound _ -> failureReports.reportCatalog(group);
-            // The node is healthy: it is busy, or the request is invalid.
-            case LynseError.Overloaded _, LynseError.InvalidArgument _ -> {}
+            // The node is healthy: it is busy, the request is invalid, or a resharding switches.
+            case LynseError.Overloaded _, LynseError.InvalidArgument _, LynseError.Sealed _ -> {}
             default -> failureReports.reportNode(uri);
         }
     }

@@ -14,6 +14,8 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -29,6 +31,12 @@ final class PrimaryCalls {
      * definite rejection into an unknown outcome.
      */
     private static final Duration ATTEMPT_TIME_MIN = Duration.ofMillis(100);
+
+    /**
+     * The pause of a sealed write, unless a newer image arrives. Every attempt appends an entry,
+     * which shortens the deduplication window of other writes.
+     */
+    private static final Duration SEALED_DELAY = Duration.ofSeconds(1);
 
     private final NodeCaller caller;
     private final ImageRefresher refresher;
@@ -66,11 +74,37 @@ final class PrimaryCalls {
             Predicate<LynseError> isFinal,
             Attempt<EntryOutcome<T>> attempt) {
         try (var request = caller.slowRequestLog().begin(group)) {
-            return callWithRetry(group, needs, attemptTimeout, deadline, isFinal, attempt, request);
+            return callWithRetry(
+                    null, group, needs, attemptTimeout, deadline, isFinal, attempt, request);
+        }
+    }
+
+    /**
+     * Like {@link #callWithRetry}, for a client's write to one generation of a collection.
+     *
+     * @throws LynseException also Sealed, if the write may move to the next generation
+     */
+    <T> T writeWithRetry(
+            GenerationWrite write,
+            ShardGroupId group,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Attempt<EntryOutcome<T>> attempt) {
+        try (var request = caller.slowRequestLog().begin(group)) {
+            return callWithRetry(
+                    write,
+                    group,
+                    Needs.ACTIVE_MEMBERS,
+                    attemptTimeout,
+                    deadline,
+                    _ -> false,
+                    attempt,
+                    request);
         }
     }
 
     private <T> T callWithRetry(
+            @Nullable GenerationWrite write,
             ShardGroupId group,
             Needs needs,
             Duration attemptTimeout,
@@ -93,6 +127,9 @@ final class PrimaryCalls {
         ClusterImage image = caller.image();
         LynseError failure;
         while (true) {
+            if (write != null && write.movesWithoutAttempt(attempts, image)) {
+                throw new LynseException(sealed(write));
+            }
             if (needs == Needs.ACTIVE_MEMBERS) {
                 image =
                         awaitAdmission(
@@ -130,8 +167,13 @@ final class PrimaryCalls {
                         if (!(outcome instanceof EntryOutcome.Rejected<T>(LynseError rejection))) {
                             return outcome.orThrow();
                         }
-                        failure = rejection;
-                        verdict = attempts.onApplyFailed(rejection, epoch);
+                        if (write != null && write.movesAfter(rejection, image)) {
+                            failure = sealed(write);
+                            verdict = new Verdict.Failed(failure);
+                        } else {
+                            failure = rejection;
+                            verdict = attempts.onApplyFailed(rejection, epoch);
+                        }
                     } catch (LynseException failed) {
                         failure = failed.error();
                         verdict =
@@ -160,18 +202,34 @@ final class PrimaryCalls {
             if (expired || Thread.currentThread().isInterrupted()) {
                 throw new LynseException(finalError(group, attempts, failure));
             }
-            // The target may have been dropped without the image showing it yet.
-            if (WriteAttempts.isMissingFromGroup(failure)) refresher.requestRefresh();
+            // The target may have been dropped or replaced without the image showing it yet.
+            if (WriteAttempts.isSealedOrMissing(failure)) refresher.requestRefresh();
             image =
                     caller.awaitNewer(
                             image,
-                            backoff.nextDelay(failure, image.group(group).epoch()),
+                            write != null && write.awaitsNewerImage(failure, image)
+                                    ? SEALED_DELAY
+                                    : backoff.nextDelay(failure, image.group(group).epoch()),
                             attempts.mayBeAppended() ? deadline : retryDeadline);
-            if (WriteAttempts.isDropped(failure, image)) throw new LynseException(failure);
+            throwIfDropped(write, failure, image);
             boolean tooLateToRetry =
                     !attempts.mayBeAppended()
                             && deadline.remainingNanos() < ATTEMPT_TIME_MIN.toNanos();
             if (tooLateToRetry) throw new LynseException(finalError(group, attempts, failure));
+        }
+    }
+
+    private static LynseError sealed(GenerationWrite write) {
+        return new LynseError.Sealed(write.collection().id());
+    }
+
+    private static void throwIfDropped(
+            @Nullable GenerationWrite write, LynseError failure, ClusterImage image) {
+        if (write == null) {
+            if (WriteAttempts.isDropped(failure, image)) throw new LynseException(failure);
+        } else if (write.isDropped(failure, image)) {
+            throw new LynseException(
+                    new LynseError.NotFound("collection", write.collection().id().toString()));
         }
     }
 

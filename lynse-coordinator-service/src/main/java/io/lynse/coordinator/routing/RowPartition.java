@@ -7,6 +7,7 @@ import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Partitions the rows of a request by shard group. */
@@ -41,8 +42,30 @@ public final class RowPartition {
         return parts;
     }
 
-    /** Returns the group that stores a blob. A key is routed like a string id. */
+    /**
+     * Partitions some rows of a request.
+     *
+     * @param ids the ids of all rows of the request
+     * @param rows the positions of the rows to partition, ascending
+     */
+    public static List<Part> of(CollectionImage collection, Ids ids, int[] rows) {
+        if (rows.length == ids.size()) return of(collection, ids);
+        return of(collection, ids.pick(rows)).stream()
+                .map(
+                        part ->
+                                new Part(
+                                        part.group(),
+                                        Arrays.stream(part.rows()).map(row -> rows[row]).toArray()))
+                .toList();
+    }
+
+    /** Returns the group that stores a blob. */
     public static ShardGroupId groupOfBlob(CollectionImage collection, String key) {
-        return of(collection, Ids.of(List.of(new RowId.TextId(key)))).getFirst().group();
+        return of(collection, idsOfBlob(key)).getFirst().group();
+    }
+
+    /** Returns the id by which a blob is routed: its key, as a string id. */
+    public static Ids idsOfBlob(String key) {
+        return Ids.of(List.of(new RowId.TextId(key)));
     }
 }

@@ -51,6 +51,7 @@ public record WriteAttempts(
             case LynseError.NotPrimary _,
                     LynseError.StaleEpoch _,
                     LynseError.Unavailable _,
+                    LynseError.Sealed _,
                     LynseError.Overloaded _ ->
                     new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
             case LynseError.NotFound _ when isMissingFromGroup(error) ->
@@ -66,10 +67,10 @@ public record WriteAttempts(
 
     /**
      * Handles an entry that was appended and then rejected on apply. Every attempt gets the same
-     * cached result, except for a missing collection or database, which is not cached.
+     * cached result, except for a seal or a missing collection or database, which are not cached.
      */
     public Verdict onApplyFailed(LynseError error, Epoch epoch) {
-        return isMissingFromGroup(error)
+        return isSealedOrMissing(error)
                 ? new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error))
                 : new Verdict.Failed(error);
     }
@@ -83,11 +84,19 @@ public record WriteAttempts(
                 && (kind.equals("collection") || kind.equals("database"));
     }
 
+    static boolean isSealedOrMissing(LynseError error) {
+        return error instanceof LynseError.Sealed || isMissingFromGroup(error);
+    }
+
     /**
-     * Returns whether the missing collection or database has been dropped from the metadata. It
-     * never returns, and anything that the group appended for it was dropped too.
+     * Returns whether the sealed or missing target has been dropped from the metadata, or replaced
+     * by a resharding. It never returns. The writes of clients need {@link GenerationWrite}
+     * instead, because their effects survive a resharding.
      */
     static boolean isDropped(LynseError error, ClusterImage image) {
+        if (error instanceof LynseError.Sealed(var generation)) {
+            return image.collection(generation).isEmpty();
+        }
         if (!(error instanceof LynseError.NotFound(String kind, String name))) return false;
         return switch (kind) {
             case "collection" ->

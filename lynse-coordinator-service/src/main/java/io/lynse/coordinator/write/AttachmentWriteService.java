@@ -3,6 +3,7 @@ package io.lynse.coordinator.write;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.write.WriteService.PartEncoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -13,21 +14,17 @@ import io.lynse.model.FormatLevel;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.RequestDigest;
-import io.lynse.model.RequestId;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.AttachmentRules;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.CostlyFilter;
-import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -65,9 +62,9 @@ public final class AttachmentWriteService {
                 requireRows,
                 memory,
                 deadline,
-                (part, request) ->
+                (generation, part, request) ->
                         OutgoingEntry.attachSparse(
-                                collection.id(),
+                                generation,
                                 new AttachmentBatch.Sparse(
                                         batch.ids().pick(part.rows()),
                                         Arrays.stream(part.rows())
@@ -107,9 +104,9 @@ public final class AttachmentWriteService {
                 requireRows,
                 memory,
                 deadline,
-                (part, request) ->
+                (generation, part, request) ->
                         OutgoingEntry.attachNamed(
-                                collection.id(),
+                                generation,
                                 new AttachmentBatch.Named(
                                         batch.ids().pick(part.rows()),
                                         field.name(),
@@ -125,48 +122,57 @@ public final class AttachmentWriteService {
             Runnable requireRows,
             RequestMemory memory,
             Deadline deadline,
-            BiFunction<RowPartition.Part, RequestId, OutgoingEntry> entries) {
+            PartEncoder entries) {
         if (batch.ids().size() == 0) return;
         List<RowPartition.Part> parts =
                 partition(collection, batch.ids(), FormatLevel.ATTACHMENTS, deadline);
-        if (parts.size() > 1) {
-            WritePreparation.step(
-                    () -> {
-                        requireRows.run();
-                        return true;
-                    });
-        }
-        KeyedRequest keyed =
-                key == null
-                        ? null
-                        : new KeyedRequest(collection.id(), key, RequestDigest.of(batch));
-        PartWriteIds writeIds = writes.claimKey(collection, keyed, deadline);
+        var split =
+                new SplitCheck(
+                        () ->
+                                WritePreparation.step(
+                                        () -> {
+                                            requireRows.run();
+                                            return true;
+                                        }));
+        split.runIfSplit(parts);
+        KeyedRequest keyed = KeyedRequest.of(key, _ -> RequestDigest.of(batch));
         WriteService.throwIfFailed(
-                writes.sendParts(parts, writeIds, entries, memory, deadline), batch.ids());
+                writes.sendParts(collection, batch.ids(), keyed, split, entries, memory, deadline),
+                batch.ids());
     }
 
     /** Deletes those of the given rows that match the filter, and returns their number. */
     public long deleteMatching(
             CollectionImage collection, Ids ids, Condition where, Deadline deadline) {
         if (ids.size() == 0) return 0;
-        List<PartOutcome> outcomes =
-                sendDeleteMatching(collection, ids, where, deadline).stream()
-                        .map(
-                                outcome ->
-                                        repeatIfCostly(
-                                                outcome,
-                                                ids,
-                                                part -> {
-                                                    List<PartOutcome> repeated =
-                                                            sendDeleteMatching(
-                                                                    collection,
-                                                                    part,
-                                                                    where,
-                                                                    deadline);
-                                                    WriteService.throwIfFailed(repeated, part);
-                                                    return repeated.getFirst().changed();
-                                                }))
-                        .toList();
+        return countDeleted(
+                collection,
+                ids,
+                where,
+                sendDeleteMatching(collection, ids, where, deadline),
+                deadline);
+    }
+
+    private long countDeleted(
+            CollectionImage collection,
+            Ids ids,
+            Condition where,
+            List<PartOutcome> sent,
+            Deadline deadline) {
+        ToLongFunction<Ids> repeat =
+                part -> {
+                    List<PartOutcome> repeated =
+                            sendDeleteMatching(collection, part, where, deadline);
+                    // A resharding can split the rows of one group.
+                    return repeated.size() > 1
+                            ? countDeleted(collection, part, where, repeated, deadline)
+                            : sumOrThrow(repeated, part);
+                };
+        return sumOrThrow(
+                sent.stream().map(outcome -> repeatIfCostly(outcome, ids, repeat)).toList(), ids);
+    }
+
+    private static long sumOrThrow(List<PartOutcome> outcomes, Ids ids) {
         WriteService.throwIfFailed(outcomes, ids);
         return outcomes.stream().mapToLong(PartOutcome::changed).sum();
     }
@@ -186,12 +192,15 @@ public final class AttachmentWriteService {
 
     private List<PartOutcome> sendDeleteMatching(
             CollectionImage collection, Ids ids, Condition where, Deadline deadline) {
+        var _ = partition(collection, ids, where.formatLevel(), deadline);
         return writes.sendParts(
-                partition(collection, ids, where.formatLevel(), deadline),
-                _ -> writes.randomRequestId(),
-                (part, request) ->
+                collection,
+                ids,
+                null,
+                SplitCheck.none(),
+                (generation, part, request) ->
                         OutgoingEntry.deleteMatching(
-                                collection.id(), ids.pick(part.rows()), where, request),
+                                generation, ids.pick(part.rows()), where, request),
                 RequestMemory.unbounded(),
                 deadline);
     }
@@ -201,7 +210,8 @@ public final class AttachmentWriteService {
         sendBlobEntry(
                 collection,
                 key,
-                OutgoingEntry.writeBlob(collection.id(), key, content, writes.randomRequestId()),
+                (generation, _, request) ->
+                        OutgoingEntry.writeBlob(generation, key, content, request),
                 deadline);
     }
 
@@ -210,16 +220,26 @@ public final class AttachmentWriteService {
         return sendBlobEntry(
                         collection,
                         key,
-                        OutgoingEntry.deleteBlob(collection.id(), key, writes.randomRequestId()),
+                        (generation, _, request) ->
+                                OutgoingEntry.deleteBlob(generation, key, request),
                         deadline)
                 > 0;
     }
 
     private long sendBlobEntry(
-            CollectionImage collection, String key, OutgoingEntry entry, Deadline deadline) {
-        ShardGroupId group = RowPartition.groupOfBlob(collection, key);
-        gate.requireForEntries(FormatLevel.ATTACHMENTS, Set.of(group), deadline);
-        return writes.send(group, entry, deadline);
+            CollectionImage collection, String key, PartEncoder entry, Deadline deadline) {
+        Ids ids = RowPartition.idsOfBlob(key);
+        var _ = partition(collection, ids, FormatLevel.ATTACHMENTS, deadline);
+        return sumOrThrow(
+                writes.sendParts(
+                        collection,
+                        ids,
+                        null,
+                        SplitCheck.none(),
+                        entry,
+                        RequestMemory.unbounded(),
+                        deadline),
+                ids);
     }
 
     /** Splits the ids by group, and checks that each of those groups supports the entries. */

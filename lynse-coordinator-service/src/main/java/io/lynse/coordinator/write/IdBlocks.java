@@ -3,6 +3,7 @@ package io.lynse.coordinator.write;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MetadataRecord;
@@ -54,7 +55,11 @@ public final class IdBlocks {
         long find();
     }
 
-    /** Takes {@code count} consecutive ids (at least 1). */
+    /**
+     * Takes {@code count} consecutive ids (at least 1).
+     *
+     * @param collection the collection's origin. A block remains valid after a resharding.
+     */
     Ids.Range take(
             CollectionId collection, int count, FirstFreeIdLookup firstFreeId, Deadline deadline) {
         CollectionAllocator blocks =
@@ -73,7 +78,8 @@ public final class IdBlocks {
         if (collections.size() <= declared.size()) return;
         collections
                 .keySet()
-                .retainAll(declared.stream().map(CollectionImage::id).collect(Collectors.toSet()));
+                .retainAll(
+                        declared.stream().map(CollectionImage::origin).collect(Collectors.toSet()));
     }
 
     void invalidate(CollectionId collection) {
@@ -125,6 +131,26 @@ public final class IdBlocks {
             }
         }
 
+        /** Allocates in the current generation, because the metadata rejects a replaced one. */
+        private MetadataAuthority.Accepted allocate(long count, long atLeast, Deadline deadline) {
+            CollectionId generation = generationIn(authority.image());
+            while (true) {
+                try {
+                    return authority.propose(
+                            new Command.AllocateIds(generation, count, atLeast), deadline);
+                } catch (LynseException failed) {
+                    if (!(failed.error() instanceof LynseError.NotFound)) throw failed;
+                    CollectionId current = generationIn(authority.confirmedImage(deadline));
+                    if (current.value() <= generation.value()) throw failed;
+                    generation = current;
+                }
+            }
+        }
+
+        private CollectionId generationIn(ClusterImage image) {
+            return image.collectionByOrigin(collection).map(CollectionImage::id).orElse(collection);
+        }
+
         private Ids.Range takeLocked(int count, FirstFreeIdLookup firstFreeId, Deadline deadline) {
             try {
                 while (true) {
@@ -137,11 +163,7 @@ public final class IdBlocks {
                         case IdBlock.Next.NeedsAllocation(long missing, long atLeast) -> {
                             var accepted =
                                     WritePreparation.step(
-                                            () ->
-                                                    authority.propose(
-                                                            new Command.AllocateIds(
-                                                                    collection, missing, atLeast),
-                                                            deadline));
+                                            () -> allocate(missing, atLeast, deadline));
                             var granted =
                                     (MetadataRecord.IdsAllocated) accepted.records().getFirst();
                             block.onAllocated(granted.first(), granted.count());

@@ -8,6 +8,8 @@ import io.lynse.model.RequestId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.ToLongFunction;
+
 /**
  * Derives the write ids for a request that has an idempotency key. The request first claims the key
  * in one group, the key's home group, regardless of where its rows go. A different request with the
@@ -23,9 +25,17 @@ import org.jspecify.annotations.Nullable;
  * part that is sent again is then either identical to the cached one, new to the group, or
  * rejected.
  *
+ * <p>Each generation of a collection has its own home group and write ids.
+ *
  * @param digest the digest of the whole request
  */
-record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
+record KeyedRequest(IdempotencyKey key, long digest) {
+
+    /** Returns null if the request has no key. */
+    static @Nullable KeyedRequest of(
+            @Nullable IdempotencyKey key, ToLongFunction<IdempotencyKey> digest) {
+        return key == null ? null : new KeyedRequest(key, digest.applyAsLong(key));
+    }
 
     /**
      * Returns the request id of a claim. The first round's claim depends only on the key. Later
@@ -34,15 +44,15 @@ record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
      *
      * @param rows positions of the rows that get ids together in this round
      */
-    RequestId claim(int round, int[] rows) {
+    RequestId claim(CollectionId generation, int round, int[] rows) {
         long part = RequestDigest.ofPart(digest, rows);
         String name = round == 0 ? "claim 0" : "claim " + round + " of " + Long.toHexString(part);
-        return new RequestId(key.writeId(collection, name), part);
+        return new RequestId(key.writeId(generation, name), part);
     }
 
     /** Returns the request id of the only claim of a request with explicit ids. */
-    RequestId claim() {
-        return claim(0, new int[0]);
+    RequestId claim(CollectionId generation) {
+        return claim(generation, 0, new int[0]);
     }
 
     /**
@@ -51,10 +61,10 @@ record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
      * @param claimedIds the ids that a claim reserved for the rows, or null if the request has
      *     explicit ids
      */
-    PartWriteIds parts(Ids.@Nullable Range claimedIds) {
+    PartWriteIds parts(CollectionId generation, Ids.@Nullable Range claimedIds) {
         String source = claimedIds == null ? "rows" : "rows from " + claimedIds.start();
         return part ->
                 new RequestId(
-                        key.writeId(collection, source), RequestDigest.ofPart(digest, part.rows()));
+                        key.writeId(generation, source), RequestDigest.ofPart(digest, part.rows()));
     }
 }

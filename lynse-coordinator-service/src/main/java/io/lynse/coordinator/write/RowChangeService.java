@@ -55,13 +55,9 @@ public final class RowChangeService {
             gate.requireForCommands(FormatLevel.ROW_CHANGES, groups, deadline);
         }
         memory.countHeap(RowChangePreparation.entryHeapBytes(change));
+        var split = new SplitCheck(() -> countCopiedRows(change, memory));
+        split.runIfSplit(parts);
         if (change instanceof RowChange.Replace replace) {
-            if (parts.size() > 1) {
-                // Each part is a copy of its rows.
-                memory.countHeap(
-                        (long) replace.rows().vectors().data().remaining()
-                                + replace.rows().fields().bytes().remaining());
-            }
             // A change that cannot insert a row must not set the dimension.
             if (replace.presence() != Presence.PRESENT || collection.info().dimension() != 0)
                 writes.setOrCheckDimension(
@@ -69,25 +65,29 @@ public final class RowChangeService {
         } else if (change.insertedDimension() != 0) {
             writes.setOrCheckDimension(collection, change.insertedDimension(), deadline);
         }
-        KeyedRequest keyed =
-                key == null
-                        ? null
-                        : new KeyedRequest(collection.id(), key, RequestDigest.of(change, key));
+        KeyedRequest keyed = KeyedRequest.of(key, given -> RequestDigest.of(change, given));
         long stamp = writes.nextStamp();
         List<PartOutcome> outcomes =
                 writes.sendParts(
-                        parts,
-                        writes.claimKey(collection, keyed, deadline),
-                        (part, request) ->
+                        collection,
+                        change.ids(),
+                        keyed,
+                        split,
+                        (generation, part, request) ->
                                 OutgoingEntry.changeRows(
-                                        collection.id(),
-                                        change.select(part.rows()),
-                                        stamp,
-                                        request),
+                                        generation, change.select(part.rows()), stamp, request),
                         memory,
                         deadline);
         WriteService.throwIfFailed(outcomes, change.ids());
         return outcomes.stream().mapToLong(PartOutcome::changed).sum();
+    }
+
+    /** Each part of a replacement is a copy of its rows. */
+    private static void countCopiedRows(RowChange change, RequestMemory memory) {
+        if (!(change instanceof RowChange.Replace replace)) return;
+        memory.countHeap(
+                (long) replace.rows().vectors().data().remaining()
+                        + replace.rows().fields().bytes().remaining());
     }
 
     /** Returns whether all groups of a collection are known to support sequences. Never waits. */

@@ -71,7 +71,8 @@ public final class RowLimit {
         long now = nanos.getAsLong();
         Estimate estimate =
                 estimates.computeIfAbsent(
-                        collection.id(), _ -> new Estimate(new AtomicLong(), new AtomicLong(now)));
+                        collection.origin(),
+                        _ -> new Estimate(new AtomicLong(), new AtomicLong(now)));
         if (estimate.rows().addAndGet(rows) > rowsMax) {
             check(collection, estimate, rows, newRows, deadline);
             return;

@@ -1,17 +1,20 @@
 package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.routing.GenerationWrite;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.routing.GroupCalls.Result;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.write.PartSender.Plan;
+import io.lynse.coordinator.write.PartSender.Sent;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.model.BatchRules;
+import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
 import io.lynse.model.IdempotencyKey;
@@ -23,13 +26,9 @@ import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -38,15 +37,6 @@ import java.util.stream.IntStream;
  */
 public final class WriteService {
 
-    /** Timeout for one attempt to write one part, excluding the allowance for its size. */
-    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
-
-    /**
-     * The throughput that the size allowance assumes: 4 MB/s, for a slow but healthy network and
-     * disk.
-     */
-    private static final long ATTEMPT_BYTES_PER_MILLI = 4_000;
-
     /**
      * Maximum rounds of collisions between generated and explicit ids. More rounds mean that a
      * client inserts ids faster than new ones can be allocated.
@@ -54,12 +44,11 @@ public final class WriteService {
     private static final int COLLISION_ROUNDS_MAX = 16;
 
     private final MetadataAuthority authority;
-    private final GroupCalls groups;
+    private final PartSender sender;
     private final IdBlocks blocks;
     private final KeyClaims claims;
     private final HybridClock clock;
     private final PartWriteIds randomWriteIds;
-    private final Supplier<byte[]> writeIds;
 
     /**
      * Creates the service.
@@ -72,11 +61,10 @@ public final class WriteService {
             HybridClock clock,
             Supplier<byte[]> writeIds) {
         this.authority = authority;
-        this.groups = groups;
+        this.sender = new PartSender(authority, groups);
         this.blocks = new IdBlocks(authority);
-        this.claims = new KeyClaims(groups, ATTEMPT_TIMEOUT);
+        this.claims = new KeyClaims(groups, PartSender.ATTEMPT_TIMEOUT);
         this.clock = clock;
-        this.writeIds = writeIds;
         this.randomWriteIds = PartWriteIds.random(writeIds);
     }
 
@@ -102,55 +90,33 @@ public final class WriteService {
         rejectNonFinite(batch);
         BatchRules.check(batch, collection.elementType());
         Ids ids = batch.ids();
-        KeyedRequest keyed =
-                key == null
-                        ? null
-                        : new KeyedRequest(collection.id(), key, RequestDigest.of(batch, key));
+        KeyedRequest keyed = KeyedRequest.of(key, given -> RequestDigest.of(batch, given));
         setOrCheckDimension(collection, batch.vectors().dimension(), deadline);
         // All groups and all resent parts share one stamp; the row position breaks ties. A client
         // retry gets a new stamp.
         long stamp = clock.next();
-        return ids == null
-                ? writeWithGeneratedIds(
-                        collection, batch, keyed, memory, stamp, firstFreeId, deadline)
-                : writeWithExplicitIds(collection, batch, ids, keyed, memory, stamp, deadline);
-    }
-
-    private Ids writeWithExplicitIds(
-            CollectionImage collection,
-            RowBatch batch,
-            Ids ids,
-            @Nullable KeyedRequest keyed,
-            RequestMemory memory,
-            long stamp,
-            Deadline deadline) {
-        PartWriteIds writeIds = claimKey(collection, keyed, deadline);
+        if (ids == null) {
+            return writeWithGeneratedIds(
+                    collection, batch, keyed, memory, stamp, firstFreeId, deadline);
+        }
+        PartEncoder entries =
+                (generation, part, request) ->
+                        OutgoingEntry.writeRows(generation, batch, part.rows(), stamp, request);
         throwIfFailed(
-                sendParts(
-                        RowPartition.of(collection, ids),
-                        writeIds,
-                        (part, request) -> entry(collection, batch, part, stamp, request),
-                        memory,
-                        deadline),
+                sendParts(collection, ids, keyed, SplitCheck.none(), entries, memory, deadline),
                 ids);
         return ids;
-    }
-
-    /** Claims the idempotency key, if any, of a request with explicit ids. */
-    PartWriteIds claimKey(
-            CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
-        if (keyed == null) return randomWriteIds;
-        claims.claim(collection, keyed, keyed.claim(), null, deadline);
-        return keyed.parts(null);
     }
 
     /**
      * Rows that get their ids together.
      *
+     * @param write the first generation that receives the rows
      * @param round how many times a group has rejected the rows because of an id collision
      * @param rejectedBy the group that last rejected them, or null in the first round
      */
-    private record IdRound(int[] rows, int round, @Nullable ShardGroupId rejectedBy) {}
+    private record IdRound(
+            GenerationWrite write, int[] rows, int round, @Nullable ShardGroupId rejectedBy) {}
 
     /**
      * Writes rows with generated ids. If a generated id collides with an explicit one, the group
@@ -169,37 +135,40 @@ public final class WriteService {
         var ids = new long[batch.count()];
         var finalOutcomes = new ArrayList<PartOutcome>();
         var pendingRounds = new ArrayDeque<IdRound>();
-        pendingRounds.add(new IdRound(IntStream.range(0, ids.length).toArray(), 0, null));
+        pendingRounds.add(
+                new IdRound(
+                        GenerationWrite.first(collection, keyed != null),
+                        allRows(ids.length),
+                        0,
+                        null));
         while (!pendingRounds.isEmpty()) {
             IdRound idRound = pendingRounds.remove();
-            int[] rows = idRound.rows();
-            Ids.Range allocatedIds;
+            List<Sent> parts;
             try {
-                allocatedIds = allocateIds(idRound, collection, keyed, firstFreeId, deadline);
+                Ids.Range allocated =
+                        blocks.take(
+                                collection.origin(), idRound.rows().length, firstFreeId, deadline);
+                var planner =
+                        new RoundPlanner(idRound, allocated, ids, batch, keyed, stamp, deadline);
+                parts = sender.send(idRound.write(), idRound.rows(), planner, memory, deadline);
             } catch (LynseException failure) {
                 if (idRound.rejectedBy() == null) throw failure;
                 // Other rows may already be written, so report this failure as one part of the
                 // result.
                 finalOutcomes.add(
-                        new PartOutcome(new Part(idRound.rejectedBy(), rows), failure.error()));
+                        new PartOutcome(
+                                new Part(idRound.rejectedBy(), idRound.rows()), failure.error()));
                 continue;
             }
-            for (int i = 0; i < rows.length; i++) ids[rows[i]] = allocatedIds.intAt(i);
-            RowBatch assigned = batch.withIds(toCompactIds(ids));
-            List<PartOutcome> outcomes =
-                    sendParts(
-                            toRequestPositions(RowPartition.of(collection, allocatedIds), rows),
-                            keyed == null ? randomWriteIds : keyed.parts(allocatedIds),
-                            (part, request) -> entry(collection, assigned, part, stamp, request),
-                            memory,
-                            deadline);
-            if (outcomes.stream().anyMatch(WriteService::isIdCollision)) {
-                blocks.invalidate(collection.id());
+            if (parts.stream().anyMatch(sent -> isIdCollision(sent.outcome()))) {
+                blocks.invalidate(collection.origin());
             }
-            for (PartOutcome outcome : outcomes) {
+            for (Sent sent : parts) {
+                PartOutcome outcome = sent.outcome();
                 if (idRound.round() < COLLISION_ROUNDS_MAX && isIdCollision(outcome)) {
                     pendingRounds.add(
                             new IdRound(
+                                    sent.write(),
                                     outcome.part().rows(),
                                     idRound.round() + 1,
                                     outcome.part().group()));
@@ -213,23 +182,63 @@ public final class WriteService {
         return assigned;
     }
 
-    private Ids.Range allocateIds(
-            IdRound idRound,
-            CollectionImage collection,
-            @Nullable KeyedRequest keyed,
-            IdBlocks.FirstFreeIdLookup firstFreeId,
-            Deadline deadline) {
-        Ids.Range allocatedIds =
-                blocks.take(collection.id(), idRound.rows().length, firstFreeId, deadline);
-        return keyed == null
-                ? allocatedIds
-                : claims.claim(
-                                collection,
-                                keyed,
-                                keyed.claim(idRound.round(), idRound.rows()),
-                                allocatedIds,
-                                deadline)
-                        .orElseThrow();
+    /**
+     * Assigns the ids of one round. In each generation it claims the ids of the previous one, so
+     * that a retry gets the same ids in whichever generation it starts.
+     */
+    private final class RoundPlanner implements PartSender.Planner {
+        private final IdRound round;
+        private final long[] requestIds;
+        private final RowBatch batch;
+        private final @Nullable KeyedRequest keyed;
+        private final long stamp;
+        private final Deadline deadline;
+        private Ids.Range roundIds;
+
+        /**
+         * Creates the planner.
+         *
+         * @param requestIds receives the ids, by position in the request
+         */
+        RoundPlanner(
+                IdRound round,
+                Ids.Range allocated,
+                long[] requestIds,
+                RowBatch batch,
+                @Nullable KeyedRequest keyed,
+                long stamp,
+                Deadline deadline) {
+            this.round = round;
+            this.roundIds = allocated;
+            this.requestIds = requestIds;
+            this.batch = batch;
+            this.keyed = keyed;
+            this.stamp = stamp;
+            this.deadline = deadline;
+        }
+
+        @Override
+        public Plan plan(CollectionImage generation, int[] rows) {
+            CollectionId id = generation.id();
+            if (keyed != null) {
+                RequestId claim = keyed.claim(id, round.round(), round.rows());
+                roundIds = claims.claim(generation, keyed, claim, roundIds, deadline).orElseThrow();
+            }
+            // Both arrays are ascending, and the round has every row of the plan.
+            int index = 0;
+            for (int row : rows) {
+                while (round.rows()[index] != row) index++;
+                requestIds[row] = roundIds.intAt(index);
+            }
+            Ids ids = toCompactIds(requestIds);
+            RowBatch assigned = batch.withIds(ids);
+            PartWriteIds writeIds = keyed == null ? randomWriteIds : keyed.parts(id, roundIds);
+            return new Plan(
+                    RowPartition.of(generation, ids, rows),
+                    part ->
+                            OutgoingEntry.writeRows(
+                                    id, assigned, part.rows(), stamp, writeIds.of(part)));
+        }
     }
 
     /**
@@ -239,17 +248,6 @@ public final class WriteService {
     private static boolean isIdCollision(PartOutcome outcome) {
         return outcome.error() instanceof LynseError.InvalidArgument(String field, _)
                 && field.equals("ids");
-    }
-
-    /** Converts the row positions of the parts from a subset of the rows to the whole request. */
-    private static List<Part> toRequestPositions(List<Part> parts, int[] rows) {
-        return parts.stream()
-                .map(
-                        part ->
-                                new Part(
-                                        part.group(),
-                                        Arrays.stream(part.rows()).map(row -> rows[row]).toArray()))
-                .toList();
     }
 
     /**
@@ -264,75 +262,75 @@ public final class WriteService {
             @Nullable IdempotencyKey key,
             Deadline deadline) {
         if (ids.size() == 0) return;
-        KeyedRequest keyed =
-                key == null
-                        ? null
-                        : new KeyedRequest(collection.id(), key, RequestDigest.of(ids, deleted));
-        PartWriteIds writeIds = claimKey(collection, keyed, deadline);
         List<PartOutcome> outcomes =
                 sendParts(
-                        RowPartition.of(collection, ids),
-                        writeIds,
-                        (part, request) -> tombstoneEntry(collection, ids, part, deleted, request),
+                        collection,
+                        ids,
+                        KeyedRequest.of(key, _ -> RequestDigest.of(ids, deleted)),
+                        SplitCheck.none(),
+                        (generation, part, request) ->
+                                tombstoneEntry(generation, ids, part, deleted, request),
                         RequestMemory.unbounded(),
                         deadline);
         throwIfFailed(outcomes, ids);
     }
 
     private static OutgoingEntry tombstoneEntry(
-            CollectionImage collection, Ids ids, Part part, boolean deleted, RequestId request) {
+            CollectionId generation, Ids ids, Part part, boolean deleted, RequestId request) {
         Ids partIds = part.rows().length == ids.size() ? ids : ids.pick(part.rows());
-        return OutgoingEntry.markRows(collection.id(), partIds, deleted, request);
+        return OutgoingEntry.markRows(generation, partIds, deleted, request);
     }
 
-    private OutgoingEntry entry(
-            CollectionImage collection, RowBatch batch, Part part, long stamp, RequestId request) {
-        return OutgoingEntry.writeRows(collection.id(), batch, part.rows(), stamp, request);
+    /**
+     * Encodes one part of a request. A resharding can send the same rows to a second generation.
+     */
+    interface PartEncoder {
+        OutgoingEntry encode(CollectionId generation, Part part, RequestId request);
     }
 
+    /**
+     * Claims the idempotency key, if any, and sends a request with explicit ids.
+     *
+     * @return parts that cover each row once
+     * @throws LynseException if no row was sent
+     */
     List<PartOutcome> sendParts(
-            List<Part> parts,
-            PartWriteIds writeIds,
-            BiFunction<Part, RequestId, OutgoingEntry> entries,
+            CollectionImage collection,
+            Ids ids,
+            @Nullable KeyedRequest keyed,
+            SplitCheck split,
+            PartEncoder entries,
             RequestMemory memory,
             Deadline deadline) {
-        Function<Part, Long> encodeAndSend =
-                part -> send(part.group(), entries.apply(part, writeIds.of(part)), deadline);
-        // Each part retains the memory, because parts in flight outlive an abandoned request.
-        List<Result<Long>> results =
-                groups.inParallel(
-                        parts, part -> memory.whileRetained(() -> encodeAndSend.apply(part)));
-        var outcomes = new ArrayList<PartOutcome>(parts.size());
-        for (int i = 0; i < parts.size(); i++) {
-            outcomes.add(
-                    switch (results.get(i)) {
-                        case Result.Done<Long>(Long changed) ->
-                                new PartOutcome(parts.get(i), null, changed);
-                        case Result.Failed<Long>(LynseError error) ->
-                                new PartOutcome(parts.get(i), error);
-                    });
-        }
-        return outcomes;
+        PartSender.Planner planner =
+                (generation, rows) -> {
+                    List<Part> parts = RowPartition.of(generation, ids, rows);
+                    split.runIfSplit(parts);
+                    PartWriteIds writeIds = claimKey(generation, keyed, deadline);
+                    return new Plan(
+                            parts,
+                            part -> entries.encode(generation.id(), part, writeIds.of(part)));
+                };
+        var first = GenerationWrite.first(collection, keyed != null);
+        return sender.send(first, allRows(ids.size()), planner, memory, deadline).stream()
+                .map(Sent::outcome)
+                .toList();
+    }
+
+    private PartWriteIds claimKey(
+            CollectionImage generation, @Nullable KeyedRequest keyed, Deadline deadline) {
+        if (keyed == null) return randomWriteIds;
+        claims.claim(generation, keyed, keyed.claim(generation.id()), null, deadline);
+        return keyed.parts(generation.id(), null);
+    }
+
+    private static int[] allRows(int count) {
+        return IntStream.range(0, count).toArray();
     }
 
     /** Returns the clock value for the order stamps of one request. */
     long nextStamp() {
         return clock.next();
-    }
-
-    /** Returns a request id for a write without an idempotency key. */
-    RequestId randomRequestId() {
-        return new RequestId(writeIds.get(), 0);
-    }
-
-    long send(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {
-        Duration attemptTimeout =
-                ATTEMPT_TIMEOUT.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
-        return groups.write(
-                group,
-                attemptTimeout,
-                deadline,
-                (node, fence, attempt) -> node.append(fence, entry, attempt));
     }
 
     static void throwIfFailed(List<PartOutcome> outcomes, Ids ids) {

@@ -125,6 +125,8 @@ final class LiveCollection {
     void requireUnchanged() {
         CollectionStats end = stats(backend, calls, name);
         if (!end.info().id().equals(start.info().id())) throw changed("re-created");
+        // A new generation counts from zero, so it would hide a compaction.
+        if (!end.info().generation().equals(start.info().generation())) throw changed("resharded");
         if (end.rowsEver() - end.rows() != start.rowsEver() - start.rows()) {
             throw changed("compacted");
         }
