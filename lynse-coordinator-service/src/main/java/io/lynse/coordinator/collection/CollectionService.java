@@ -471,10 +471,7 @@ public final class CollectionService {
 
     /** Compacts the collection on all its groups and returns the total number of rows removed. */
     public long compact(CollectionImage collection, Deadline deadline) {
-        return schema.compact(
-                collection.table().groups(),
-                OutgoingEntry.compact(collection.id(), writeIds.get()),
-                deadline);
+        return schema.compact(collection, authority::image, writeIds, deadline);
     }
 
     /**

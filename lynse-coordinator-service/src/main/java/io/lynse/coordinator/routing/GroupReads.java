@@ -166,7 +166,9 @@ final class GroupReads {
             // because it could not back off.
             boolean epochChanged = !group.epoch().equals(startEpoch);
             Deadline retryDeadline =
-                    epochChanged || isPromotionDue(group, failure)
+                    epochChanged
+                                    || isPromotionDue(group, failure)
+                                    || failure instanceof LynseError.Sealed
                             ? promotionDeadline
                             : readDeadline;
             // A slow member is still alive, so use the full deadline.

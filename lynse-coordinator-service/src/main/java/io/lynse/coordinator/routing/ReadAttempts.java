@@ -122,7 +122,11 @@ public record ReadAttempts(
      */
     public boolean isRetryable(ShardGroupImage group, LynseError failure) {
         return switch (failure) {
-            case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _ -> true;
+            case LynseError.NotPrimary _,
+                    LynseError.StaleEpoch _,
+                    LynseError.Unavailable _,
+                    LynseError.Sealed _ ->
+                    true;
             case LynseError.NotFound _ -> WriteAttempts.isMissingFromGroup(failure);
             case LynseError.Overloaded _, LynseError.Internal _ ->
                     failed < eligibleMembers(group, _ -> false).size();
