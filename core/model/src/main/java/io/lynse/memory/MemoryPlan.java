@@ -85,6 +85,7 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             case SYSLOG -> Allowance.upTo(48 * MIB);
             // All members must keep the same ids, so the pool counts them but cannot refuse them.
             case EVENT_IDS -> Allowance.upTo(heap / 4);
+            case CHANGED_KEYS, RESHARDING_COPIES -> Allowance.upTo(heap / 16);
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
             case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
             case REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);
@@ -97,6 +98,8 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             case OFF_HEAP_VECTOR_MEMTABLES ->
                     new Allowance(memtableBytesMax(), 0, memtableBytesMax());
             case OFF_HEAP_GRAPH_BUILDS, OFF_HEAP_QUANTIZED_VECTORS -> Allowance.upTo(machine / 8);
+            // Receiving the largest blob takes three times its size.
+            case OFF_HEAP_RESHARDING_COPIES -> Allowance.upTo(machine / 4);
             case OFF_HEAP_LOADED_GRAPHS -> Allowance.upTo(loadedGraphBytesMax());
         };
     }

@@ -31,6 +31,11 @@ public record GroupFence(
         return new GroupFence(group, epoch, lease, committedBefore);
     }
 
+    /** Returns the fence of a read that sees every acknowledged write, or fails. */
+    public ReadFence toStrongRead() {
+        return new ReadFence(group, epoch, ReadFence.ReadConsistency.STRONG);
+    }
+
     io.lynse.wire.v1.Fence toMessage() {
         var builder =
                 io.lynse.wire.v1.Fence.newBuilder()

@@ -15,12 +15,17 @@ import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.change.RowChange;
+import io.lynse.model.copy.KeyContents;
+import io.lynse.model.copy.UsedIds;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.reshard.KeyKind;
 import io.lynse.query.api.DeletionEntry;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.ReshardWire;
 import io.lynse.wire.RetentionWire;
 import io.lynse.wire.RowChangeWire;
 import io.lynse.wire.SavedObjectWire;
@@ -34,6 +39,7 @@ import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
 import io.lynse.wire.v1.IndexSetting;
+import io.lynse.wire.v1.SetAccess;
 import io.lynse.wire.v1.UpdateCollection;
 
 import org.jspecify.annotations.Nullable;
@@ -295,6 +301,50 @@ public final class OutgoingEntry {
         return out.build();
     }
 
+    /** Creates an entry that sets the access of a generation. It needs format level 9. */
+    public static OutgoingEntry setAccess(CollectionId generation, CollectionAccess access) {
+        return new OutgoingEntry(EntryType.SET_ACCESS, accessMessage(generation, access).build());
+    }
+
+    /**
+     * Like {@link #setAccess}, and creates a missing generation of the collection. It then has
+     * neither an index nor vector fields.
+     */
+    public static OutgoingEntry createGeneration(
+            CollectionId generation, CollectionImage collection, CollectionAccess access) {
+        var create =
+                createMessage(collection).toBuilder()
+                        .clearCollectionId()
+                        .clearIndexMode()
+                        .clearIndexParameters();
+        return new OutgoingEntry(
+                EntryType.SET_ACCESS, accessMessage(generation, access).setCreate(create).build());
+    }
+
+    private static SetAccess.Builder accessMessage(
+            CollectionId generation, CollectionAccess access) {
+        return SetAccess.newBuilder()
+                .setCollectionId(generation.value())
+                .setAccess(ReshardWire.message(access));
+    }
+
+    /**
+     * Creates an entry that stores exported rows or blobs in another generation.
+     *
+     * @param version see {@link CollectionAccess#acceptsCopies}
+     */
+    public static OutgoingEntry copy(
+            CollectionId generation,
+            long version,
+            KeyKind kind,
+            KeyContents contents,
+            UsedIds used,
+            RequestId request) {
+        return new OutgoingEntry(
+                ReshardWire.copyType(kind),
+                ReshardWire.copyEntry(generation, version, contents, used, request));
+    }
+
     public static OutgoingEntry drop(CollectionId collection) {
         return new OutgoingEntry(
                 EntryType.DROP_COLLECTION,
@@ -315,6 +365,11 @@ public final class OutgoingEntry {
      * group, because the coordinator has checked that the collection has rows.
      */
     public static OutgoingEntry setIndex(CollectionImage collection) {
+        return setIndex(collection.id(), collection);
+    }
+
+    /** Like {@link #setIndex(CollectionImage)}, for any generation of the collection. */
+    public static OutgoingEntry setIndex(CollectionId generation, CollectionImage collection) {
         var setting = IndexSetting.newBuilder().setEvenIfEmpty(true);
         IndexMode mode = collection.indexMode();
         if (mode != null) {
@@ -324,7 +379,7 @@ public final class OutgoingEntry {
         return new OutgoingEntry(
                 EntryType.UPDATE_COLLECTION,
                 UpdateCollection.newBuilder()
-                        .setCollectionId(collection.id().value())
+                        .setCollectionId(generation.value())
                         .setIndex(setting)
                         .build());
     }

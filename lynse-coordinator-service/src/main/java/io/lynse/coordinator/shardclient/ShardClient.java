@@ -28,11 +28,13 @@ import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.ReshardWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
 import io.lynse.wire.v1.BatchSearchRequest;
@@ -137,6 +139,11 @@ public final class ShardClient {
     /** Returns the client for blob reads on this node. */
     public BlobClient blobs() {
         return new BlobClient(calls);
+    }
+
+    /** Returns the client for one attempt to read a generation on this node for a resharding. */
+    public GenerationClient generation(GroupFence fence, CollectionId id, Deadline deadline) {
+        return new GenerationClient(calls, fence, id, deadline);
     }
 
     /** Returns the transport that calls currently use. */
@@ -406,9 +413,12 @@ public final class ShardClient {
                         .toList();
         var parameters = new HashMap<CollectionId, IndexParameters>();
         var vectorFields = new HashMap<CollectionId, List<VectorField>>();
+        var access = new HashMap<CollectionId, CollectionAccess>();
         for (int i = 0; i < collections.size(); i++) {
             IndexMode mode = collections.get(i).indexMode();
             CollectionState state = reply.getCollections(i);
+            access.put(
+                    collections.get(i).id(), calls.decode(state.getAccess(), ReshardWire::access));
             if (state.getVectorFieldsCount() > 0) {
                 vectorFields.put(
                         collections.get(i).id(),
@@ -424,7 +434,11 @@ public final class ShardClient {
                             given -> IndexWire.parameters(mode, given)));
         }
         return new GroupCatalog(
-                List.copyOf(reply.getDatabasesList()), collections, parameters, vectorFields);
+                List.copyOf(reply.getDatabasesList()),
+                collections,
+                parameters,
+                vectorFields,
+                access);
     }
 
     /** Returns the size and the index state of each collection that is available on the node. */

@@ -119,8 +119,8 @@ public final class CopyImport {
                     Engine engine = Engine.open(settings, streams.format());
                     SnapshotLease lease = engine.storage().leaseSnapshot(engine.nodeId())) {
                 engine.catalog()
-                        .collections()
-                        .forEach(each -> collections.add(engine.stats(each.id(), false)));
+                        .generations()
+                        .forEach(each -> collections.add(engine.generations().stats(each.id())));
                 var target =
                         new UploadTarget(
                                 cluster, copy.group(), copy.image().group(copy.group()).epoch());

@@ -9,6 +9,8 @@ import io.lynse.engine.apply.VectorOperation.ChangeSavedObject;
 import io.lynse.engine.apply.VectorOperation.ClaimKey;
 import io.lynse.engine.apply.VectorOperation.Compact;
 import io.lynse.engine.apply.VectorOperation.ComputeChecksum;
+import io.lynse.engine.apply.VectorOperation.CopyBlobs;
+import io.lynse.engine.apply.VectorOperation.CopyRows;
 import io.lynse.engine.apply.VectorOperation.CreateCollection;
 import io.lynse.engine.apply.VectorOperation.CreateDatabase;
 import io.lynse.engine.apply.VectorOperation.DefineCollection;
@@ -19,6 +21,7 @@ import io.lynse.engine.apply.VectorOperation.DropCollection;
 import io.lynse.engine.apply.VectorOperation.DropDatabase;
 import io.lynse.engine.apply.VectorOperation.Malformed;
 import io.lynse.engine.apply.VectorOperation.MarkRows;
+import io.lynse.engine.apply.VectorOperation.SetAccess;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
 import io.lynse.engine.apply.VectorOperation.WriteBlob;
 import io.lynse.engine.apply.VectorOperation.WriteRows;
@@ -114,6 +117,8 @@ public final class EntryValidator {
                     AttachVectors _,
                     WriteBlob _,
                     DeleteBlob _,
+                    CopyRows _,
+                    CopyBlobs _,
                     ChangeSavedObject _ ->
                     requireWriteId(writeId);
             // EntryWriter has the engine check a filter, which can take long.
@@ -133,6 +138,7 @@ public final class EntryValidator {
                     DefineCollection _,
                     ChangeProperties _,
                     DefineVectorField _,
+                    SetAccess _,
                     Compact _ -> {}
         }
     }

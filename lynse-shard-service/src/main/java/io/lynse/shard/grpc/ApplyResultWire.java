@@ -46,7 +46,8 @@ final class ApplyResultWire {
             case ApplyResult.DatabaseChanged _ -> {}
             case ApplyResult.CollectionChanged(var info) -> {
                 try {
-                    out.setCollection(collectionState(engine.stats(info.id(), false), engine));
+                    out.setCollection(
+                            collectionState(engine.generations().stats(info.id()), engine));
                 } catch (LynseException droppedSince) {
                     // The change succeeded, but a later entry dropped the collection.
                 }

@@ -44,6 +44,7 @@ import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.MemoryWire;
+import io.lynse.wire.ReshardWire;
 import io.lynse.wire.UploadWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
@@ -59,7 +60,9 @@ import io.lynse.wire.v1.ComparedRows;
 import io.lynse.wire.v1.CountRowsReply;
 import io.lynse.wire.v1.CountRowsRequest;
 import io.lynse.wire.v1.DescribeCollectionRequest;
+import io.lynse.wire.v1.ExportKeysRequest;
 import io.lynse.wire.v1.FilesTaken;
+import io.lynse.wire.v1.GenerationRequest;
 import io.lynse.wire.v1.GiveUpCopyReply;
 import io.lynse.wire.v1.GiveUpCopyRequest;
 import io.lynse.wire.v1.HandOverReply;
@@ -68,13 +71,19 @@ import io.lynse.wire.v1.IndexReport;
 import io.lynse.wire.v1.ListBlobKeysRequest;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
+import io.lynse.wire.v1.ListKeyHashesReply;
+import io.lynse.wire.v1.ListKeyHashesRequest;
 import io.lynse.wire.v1.NumberedSearch;
 import io.lynse.wire.v1.NumberedSearchResult;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.QueryEventsReply;
 import io.lynse.wire.v1.QueryEventsRequest;
+import io.lynse.wire.v1.ReadAccessReply;
 import io.lynse.wire.v1.ReadBlobRequest;
+import io.lynse.wire.v1.ReadChangedKeysReply;
+import io.lynse.wire.v1.ReadChangedKeysRequest;
+import io.lynse.wire.v1.ReadContentChecksumReply;
 import io.lynse.wire.v1.ReadFacetRequest;
 import io.lynse.wire.v1.ReadFence;
 import io.lynse.wire.v1.ReadOrderedRequest;
@@ -131,6 +140,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final PageHandlers pages;
     private final ValueHandlers values;
     private final BlobHandlers blobs;
+    private final GenerationHandlers generations;
 
     /**
      * Creates the service.
@@ -170,6 +180,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.pages = new PageHandlers(engine, reads);
         this.values = new ValueHandlers(engine, reads);
         this.blobs = new BlobHandlers(engine, reads);
+        this.generations = new GenerationHandlers(engine, reads, entryBytesMax);
     }
 
     @Override
@@ -385,6 +396,34 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     @Override
+    public void readAccess(GenerationRequest request, StreamObserver<ReadAccessReply> reply) {
+        reads.respond(request, reply, _ -> generations.readAccess(request));
+    }
+
+    @Override
+    public void readChangedKeys(
+            ReadChangedKeysRequest request, StreamObserver<ReadChangedKeysReply> reply) {
+        reads.respond(request, reply, _ -> generations.readChangedKeys(request));
+    }
+
+    @Override
+    public void listKeyHashes(
+            ListKeyHashesRequest request, StreamObserver<ListKeyHashesReply> reply) {
+        reads.respond(request, reply, memory -> generations.listKeyHashes(request, memory));
+    }
+
+    @Override
+    public void exportKeys(ExportKeysRequest request, StreamObserver<Chunk> reply) {
+        reads.respondInChunks(request, reply, memory -> generations.exportKeys(request, memory));
+    }
+
+    @Override
+    public void readContentChecksum(
+            GenerationRequest request, StreamObserver<ReadContentChecksumReply> reply) {
+        reads.respond(request, reply, memory -> generations.readContentChecksum(request, memory));
+    }
+
+    @Override
     public void queryEvents(QueryEventsRequest request, StreamObserver<Chunk> reply) {
         ReplicaStreams events = streams;
         if (events == null) {
@@ -457,7 +496,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (lease != null) leases.awaitReadable(lease, Deadlines.current());
         Catalog catalog = engine.catalog();
         var out = ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
-        for (CollectionInfo info : catalog.collections()) {
+        for (CollectionInfo info : catalog.generations()) {
             var parameters = IndexWire.message(catalog.indexParameters(info.id()));
             var fields =
                     catalog.vectorFields(info.id()).stream().map(EntryWire::vectorField).toList();
@@ -466,7 +505,9 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                             state ->
                                     state.toBuilder()
                                             .setIndexParameters(parameters)
-                                            .addAllVectorFields(fields))
+                                            .addAllVectorFields(fields)
+                                            .setAccess(
+                                                    ReshardWire.message(catalog.access(info.id()))))
                     .ifPresent(out::addCollections);
         }
         return out.build();
@@ -690,7 +731,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private Optional<CollectionState> stateUnlessDropped(CollectionInfo info) {
         try {
             return Optional.of(
-                    ApplyResultWire.collectionState(engine.stats(info.id(), false), engine));
+                    ApplyResultWire.collectionState(engine.generations().stats(info.id()), engine));
         } catch (LynseException failed) {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();

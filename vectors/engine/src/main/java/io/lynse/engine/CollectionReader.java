@@ -373,8 +373,12 @@ final class CollectionReader {
     }
 
     CollectionStats stats(CollectionId id, boolean withFieldNames) {
+        return stats(views.record(id), withFieldNames);
+    }
+
+    CollectionStats stats(CollectionRecord record, boolean withFieldNames) {
         return views.withView(
-                id,
+                record.info(),
                 (info, view) -> {
                     RowCounts counts = view.counts();
                     return new CollectionStats(
@@ -387,7 +391,7 @@ final class CollectionReader {
                             withFieldNames
                                     ? views.runOnPool(view, () -> new RowReader(view).fieldNames())
                                     : List.of(),
-                            collections.directory(id).toString());
+                            collections.directory(info.id()).toString());
                 });
     }
 

@@ -73,7 +73,8 @@ import java.util.function.Supplier;
  * The storage and search engine of one node. Thread-safe, including for virtual threads. Methods
  * that block say so.
  *
- * <p>A read sees every write whose future completed before the read started.
+ * <p>A read sees every write whose future completed before the read started. If the {@linkplain
+ * Catalog#access access} of a collection accepts no reads, they fail with Sealed.
  *
  * <p>The data directory contains {@code node.id}, {@code lynse.lock}, {@code log/}, {@code
  * catalog}, and the Lucene files of each collection in {@code collections/ID/}.
@@ -327,7 +328,7 @@ public final class Engine implements AutoCloseable {
         Store store = replica.storeIfOpen();
         return store == null
                 ? 0
-                : store.dataset(VectorDataset.class).catalog().collections().stream()
+                : store.dataset(VectorDataset.class).catalog().generations().stream()
                         .mapToLong(info -> info.id().value())
                         .max()
                         .orElse(0);
@@ -335,6 +336,14 @@ public final class Engine implements AutoCloseable {
 
     public Catalog catalog() {
         return dataset().catalog();
+    }
+
+    /**
+     * Returns the reads of a resharding. Use the result for one call, because a snapshot can
+     * replace the data.
+     */
+    public GenerationReader generations() {
+        return new GenerationReader(dataset(), replica::appliedLsn);
     }
 
     /**

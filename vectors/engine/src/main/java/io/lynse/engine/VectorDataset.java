@@ -5,6 +5,7 @@ import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.changes.ChangeLists;
 import io.lynse.engine.checksum.RetainedViews;
 import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.codeindex.CodeIndexer;
@@ -50,13 +51,17 @@ final class VectorDataset implements Dataset {
     final CollectionScorer scores;
     final WriteFilterGuard writeFilters;
     final CodeIndexer codeIndexer;
+    final ViewRunner views;
+    final ChangeLists changes;
+    final RowChecksums checksums = new RowChecksums();
+    final RowChecksums blobChecksums = RowChecksums.ofBlobs();
     private final EngineResources resources;
     private final FlushScheduler flushes;
     private final IndexScheduler indexing;
     private final CollectionUpdates updates;
     private final TaskGroup verifications;
     private final BackgroundFieldIndexer fieldIndexer;
-    private final RowChecksums checksums = new RowChecksums();
+
     private final @Nullable Path warmUpDirectory; // null: warm-up is disabled
     private volatile @Nullable StartupWarmUp warmUp;
 
@@ -76,8 +81,9 @@ final class VectorDataset implements Dataset {
                         flushes,
                         indexing,
                         settings.verifyOnOpenBytes());
-        updates = new CollectionUpdates(collections, catalog);
-        var views = new ViewRunner(updates::catalog, collections, resources);
+        changes = new ChangeLists(resources.codeIndexChecks.newGroup());
+        updates = new CollectionUpdates(collections, changes, catalog);
+        views = new ViewRunner(updates::catalog, collections, resources);
         reads = new CollectionReader(views, collections, resources);
         scores = new CollectionScorer(views, resources.kernels);
         writeFilters = new WriteFilterGuard(views);
@@ -167,6 +173,7 @@ final class VectorDataset implements Dataset {
     public void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter) {
         try {
             replayAfter.accept(collections.reopenAfterDiskFull(catalog(), applied));
+            changes.discardAll("entries were replayed after the disk was full");
             collections.onReplayFinished();
         } catch (RuntimeException | Error failed) {
             collections.onReplayFailed(failed);
@@ -222,6 +229,7 @@ final class VectorDataset implements Dataset {
             started.close();
             resources.warmUpPermit.release();
         }
+        changes.close();
         fieldIndexer.close();
         codeIndexer.close();
         verifications.close();

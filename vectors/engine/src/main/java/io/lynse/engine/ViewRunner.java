@@ -99,7 +99,19 @@ final class ViewRunner {
         return withView(record(id).info(), function);
     }
 
+    /**
+     * Returns the record of a collection for a client's read. Every such read calls this method.
+     *
+     * @throws LynseException NotFound, or Sealed if the generation accepts no reads
+     */
     CollectionRecord record(CollectionId id) {
+        CollectionRecord record = storedRecord(id);
+        if (!record.access().acceptsReads()) throw new LynseException(new LynseError.Sealed(id));
+        return record;
+    }
+
+    /** Like {@link #record}, whatever the access is. */
+    CollectionRecord storedRecord(CollectionId id) {
         CollectionRecord record = catalog.get().record(id);
         if (record == null)
             throw new LynseException(new LynseError.NotFound("collection", id.toString()));

@@ -79,7 +79,7 @@ final class WriteFilterGuard {
                         : deadline;
         try {
             return views.withView(
-                    id,
+                    views.storedRecord(id).info(),
                     (_, view) ->
                             views.runOnPool(
                                     view,
@@ -87,7 +87,7 @@ final class WriteFilterGuard {
                                     timed,
                                     () -> FilterTrial.run(filter, view, ids, timed)));
         } catch (LynseException failed) {
-            // Only applying the entry decides whether the collection exists.
+            // Only applying the entry decides whether the collection exists and accepts it.
             if (failed.error() instanceof LynseError.NotFound) return 0;
             throw failed;
         }

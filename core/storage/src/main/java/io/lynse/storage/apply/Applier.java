@@ -1,5 +1,6 @@
 package io.lynse.storage.apply;
 
+import io.lynse.error.LynseError;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
@@ -79,6 +80,9 @@ public final class Applier {
             markApplied(lsn, 0);
             throw unavailable;
         }
+        // This rejection depends on the catalog, which can be ahead when the entry is replayed.
+        if (result instanceof ApplyResult.Rejected(LynseError.Sealed _))
+            deduplicationTable.markSkipped(lsn);
         // Cache the result before the entry becomes visible as applied.
         deduplicationTable.put(CachedResult.of(lsn, decoded, result));
         markApplied(lsn, decoded.entry().orderStamp());
@@ -86,7 +90,7 @@ public final class Applier {
     }
 
     private ApplyResult applyDuplicate(Lsn lsn, DecodedEntry decoded, CachedResult earlier) {
-        deduplicationTable.markDuplicate(lsn);
+        deduplicationTable.markSkipped(lsn);
         markApplied(lsn, 0);
         if (earlier.isUnresolved()) {
             throw new CollectionUnavailableException(
@@ -100,7 +104,7 @@ public final class Applier {
 
     /** Replays an entry that the catalog already includes, but its collection may not. */
     private ApplyResult reapply(Lsn lsn, DecodedEntry decoded) {
-        if (deduplicationTable.isDuplicate(lsn)) return new ApplyResult(lsn, new DatabaseChanged());
+        if (deduplicationTable.isSkipped(lsn)) return new ApplyResult(lsn, new DatabaseChanged());
         Result result = dataset.reapply(lsn, decoded.entry());
         deduplicationTable.resolve(CachedResult.of(lsn, decoded, result));
         return new ApplyResult(lsn, result);

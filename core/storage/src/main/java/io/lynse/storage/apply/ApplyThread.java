@@ -292,9 +292,7 @@ public final class ApplyThread implements DurabilityListener {
             listener.applied(entry.decoded().entry(), entry.bytes());
             submitted.complete(entry, applied);
             appliedListener.applied(
-                    entry.lsn(),
-                    entry.decoded().writeId(),
-                    !CachedResult.isTargetMissing(applied.result()));
+                    entry.lsn(), entry.decoded().writeId(), CachedResult.isFinal(applied.result()));
         } catch (CollectionUnavailableException unavailable) {
             // The entry is in the log and is applied when the collection is reopened.
             submitted.fail(
@@ -307,8 +305,7 @@ public final class ApplyThread implements DurabilityListener {
         try (EntryReader.LoadedEntry read = entryReader.read(lsn)) {
             boolean resultCached = true;
             try {
-                resultCached =
-                        !CachedResult.isTargetMissing(applier.apply(lsn, read.decoded()).result());
+                resultCached = CachedResult.isFinal(applier.apply(lsn, read.decoded()).result());
             } catch (CollectionUnavailableException unavailable) {
                 // The collection has logged the failure, and the entry stays in the log.
             }

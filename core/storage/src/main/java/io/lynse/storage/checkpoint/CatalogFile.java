@@ -35,7 +35,8 @@ import java.util.function.Function;
  * <pre>
  * byte size
  *    0    8  "LYNSECAT"
- *    8    4  format version: 6 if an entry of format level 7 was applied,
+ *    8    4  format version: 7 if the access of a generation was ever set,
+ *            else 6 if an entry of format level 7 was applied,
  *            else 5 if it has retention rules or saved objects,
  *            else 4 if row changes were used, else 3 if attachments were
  *            used, else 2 if the reserved collection exists, else 1
@@ -84,6 +85,8 @@ public final class CatalogFile {
     private static final int VERSION_WITH_LOG_LIFECYCLE = 5;
     // A build without multivectors would drop them from every row that it rewrites.
     private static final int VERSION_WITH_SCORERS = 6;
+    // A build without generations would accept the writes to a sealed collection.
+    private static final int VERSION_WITH_GENERATIONS = 7;
     private static final int HEADER_BYTES = 16;
 
     private final Path file;
@@ -132,7 +135,7 @@ public final class CatalogFile {
         applied.deduplicationTable()
                 .results()
                 .forEach(each -> out.addRemembered(CachedResultCodec.encode(each)));
-        applied.deduplicationTable().duplicates().forEach(lsn -> out.addRepeats(lsn.value()));
+        applied.deduplicationTable().skipped().forEach(lsn -> out.addRepeats(lsn.value()));
         CatalogState message = out.build();
         byte[] body = message.toByteArray();
         ByteBuffer content =
@@ -175,14 +178,14 @@ public final class CatalogFile {
         ByteBuffer header =
                 ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
-        if (version < VERSION || version > VERSION_WITH_SCORERS) {
+        if (version < VERSION || version > VERSION_WITH_GENERATIONS) {
             throw new StorageOpenException(
                     "the catalog "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports version "
-                            + VERSION_WITH_SCORERS
+                            + VERSION_WITH_GENERATIONS
                             + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
@@ -215,6 +218,7 @@ public final class CatalogFile {
 
     /** Returns the oldest version that can represent the content. */
     private static int versionOf(CatalogState state) {
+        if (state.getUsesGenerations()) return VERSION_WITH_GENERATIONS;
         if (state.getUsesScorers()) return VERSION_WITH_SCORERS;
         if (state.getLogSettings().getRulesCount() > 0) return VERSION_WITH_LOG_LIFECYCLE;
         if (hasSavedObjects(state)) return VERSION_WITH_LOG_LIFECYCLE;

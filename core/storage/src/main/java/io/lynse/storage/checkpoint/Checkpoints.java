@@ -299,7 +299,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
             files.deleteDroppedDirectories(written.image.state().lsn(), leasedLsns());
             covered = coveredOnDisk(written.image.state(), written.flushedLsns);
             trim();
-            deduplicationTable.discardDuplicatesUpTo(covered);
+            deduplicationTable.discardSkippedUpTo(covered);
             return covered;
         } finally {
             checkpointLock.unlock();

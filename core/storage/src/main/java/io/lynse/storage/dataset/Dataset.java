@@ -83,7 +83,8 @@ public interface Dataset extends AutoCloseable {
 
     /**
      * Applies an entry that the catalog already includes, on the apply thread. Only a collection
-     * that lacks the entry may change.
+     * that lacks the entry may change. Storage skips the entries that {@link #apply} has rejected
+     * with {@code Sealed}.
      *
      * @throws CollectionUnavailableException as {@link #apply}
      */

@@ -95,16 +95,21 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
     }
 
     /**
-     * Returns whether the collection or database did not exist. That result is not final, because a
-     * group can receive rows before it learns of their collection.
+     * Returns whether every retry must receive this result. A missing collection or database is not
+     * final, because a group can receive rows before it learns of their collection. Neither is a
+     * sealed collection, which can be opened again.
      */
-    public boolean isTargetMissing() {
-        return outcome instanceof Rejected(LynseError.NotFound _);
+    public boolean isFinal() {
+        return !(outcome instanceof Rejected(var error)) || isFinal(error);
     }
 
-    /** Returns whether an apply result is a not-found error, which is not final. */
-    public static boolean isTargetMissing(ApplyResult.Result result) {
-        return result instanceof ApplyResult.Rejected(LynseError.NotFound _);
+    /** Returns whether an apply result is {@linkplain #isFinal() final}. */
+    public static boolean isFinal(ApplyResult.Result result) {
+        return !(result instanceof ApplyResult.Rejected(var error)) || isFinal(error);
+    }
+
+    private static boolean isFinal(LynseError error) {
+        return !(error instanceof LynseError.NotFound || error instanceof LynseError.Sealed);
     }
 
     /**

@@ -19,9 +19,9 @@ import java.util.TreeSet;
  * that every member evicts a result at the same entry. The size of one result is bounded ({@link
  * CachedResult}), which bounds the table.
  *
- * <p>A duplicate entry changes nothing. Duplicates are recorded by LSN ({@link #isDuplicate}),
- * because a replay that starts before the catalog's LSN no longer has the window of that time and
- * could not detect them.
+ * <p>The table also records the LSNs of skipped entries ({@link #isSkipped}): duplicates, and
+ * entries that a sealed collection rejected. A replay that starts before the catalog's LSN has
+ * neither the window nor the catalog of that time, so it could not detect them.
  *
  * <p>Only the apply thread writes to the table. Any thread may read it.
  */
@@ -51,15 +51,15 @@ public final class DeduplicationTable {
      * An immutable copy of the table.
      *
      * @param results the cached results, oldest first
-     * @param duplicates the LSNs of duplicate entries
+     * @param skipped the LSNs of the entries that a replay must skip
      */
-    public record Image(List<CachedResult> results, List<Lsn> duplicates) {
+    public record Image(List<CachedResult> results, List<Lsn> skipped) {
         public static final Image EMPTY = new Image(List.of(), List.of());
     }
 
     private final int windowLsns;
     private final LinkedHashMap<WriteId, CachedResult> byId = new LinkedHashMap<>();
-    private final TreeSet<Lsn> duplicates = new TreeSet<>();
+    private final TreeSet<Lsn> skipped = new TreeSet<>();
 
     public DeduplicationTable(Image image) {
         this(image, WINDOW_LSNS);
@@ -68,7 +68,7 @@ public final class DeduplicationTable {
     public DeduplicationTable(Image image, int windowLsns) {
         this.windowLsns = windowLsns;
         image.results().forEach(each -> byId.put(each.writeId(), each));
-        duplicates.addAll(image.duplicates());
+        skipped.addAll(image.skipped());
     }
 
     /**
@@ -84,7 +84,7 @@ public final class DeduplicationTable {
     /** Records an entry that was applied, or that is in the log and will be applied. */
     public synchronized void put(CachedResult result) {
         evictExpired(result.lsn());
-        if (result.writeId().equals(WriteId.NONE) || result.isTargetMissing()) return;
+        if (result.writeId().equals(WriteId.NONE) || !result.isFinal()) return;
         // An expired result may still be present; the new one must go to the end.
         byId.remove(result.writeId());
         byId.put(result.writeId(), result);
@@ -98,22 +98,22 @@ public final class DeduplicationTable {
         }
     }
 
-    /** Records that an entry changed nothing because an earlier entry had the same write id. */
-    public synchronized void markDuplicate(Lsn lsn) {
-        duplicates.add(lsn);
+    /** Records that an entry changed nothing, and that a replay must skip it. */
+    public synchronized void markSkipped(Lsn lsn) {
+        skipped.add(lsn);
     }
 
-    public synchronized boolean isDuplicate(Lsn lsn) {
-        return duplicates.contains(lsn);
+    public synchronized boolean isSkipped(Lsn lsn) {
+        return skipped.contains(lsn);
     }
 
-    /** Discards the duplicate markers up to an LSN. Those entries must never be replayed again. */
-    public synchronized void discardDuplicatesUpTo(Lsn upTo) {
-        duplicates.headSet(upTo, true).clear();
+    /** Discards the skipped LSNs up to a bound. Those entries must never be replayed again. */
+    public synchronized void discardSkippedUpTo(Lsn upTo) {
+        skipped.headSet(upTo, true).clear();
     }
 
     public synchronized Image image() {
-        return new Image(List.copyOf(byId.values()), List.copyOf(duplicates));
+        return new Image(List.copyOf(byId.values()), List.copyOf(skipped));
     }
 
     private void evictExpired(Lsn now) {

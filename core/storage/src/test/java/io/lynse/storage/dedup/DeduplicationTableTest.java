@@ -74,19 +74,19 @@ class DeduplicationTableTest {
 
     @Test
     void keepsDuplicateMarkersUntilDiscarded() {
-        table.markDuplicate(lsn(4));
-        table.markDuplicate(lsn(9));
-        assertThat(table.isDuplicate(lsn(4))).isTrue();
-        table.discardDuplicatesUpTo(lsn(4));
-        assertThat(table.isDuplicate(lsn(4))).isFalse();
-        assertThat(table.image().duplicates()).containsExactly(lsn(9));
+        table.markSkipped(lsn(4));
+        table.markSkipped(lsn(9));
+        assertThat(table.isSkipped(lsn(4))).isTrue();
+        table.discardSkippedUpTo(lsn(4));
+        assertThat(table.isSkipped(lsn(4))).isFalse();
+        assertThat(table.image().skipped()).containsExactly(lsn(9));
     }
 
     @Test
     void imageRestoresTheWholeTable() {
         table.put(marked(A, 1));
         table.put(marked(B, 2));
-        table.markDuplicate(lsn(3));
+        table.markSkipped(lsn(3));
         var again = new DeduplicationTable(table.image(), 10);
         assertThat(again.image()).isEqualTo(table.image());
     }

@@ -5,8 +5,11 @@ import io.lynse.engine.blob.SavedObjectWriter;
 import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.changes.ChangeLists;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.row.CopiedRows;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.AliasChange;
@@ -17,12 +20,15 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowId;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangeRules;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.reshard.KeyKind;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
@@ -35,6 +41,7 @@ import io.lynse.storage.entry.ApplyResult.RowsCompacted;
 import io.lynse.storage.entry.ApplyResult.RowsMarked;
 import io.lynse.storage.entry.ApplyResult.RowsWritten;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -46,9 +53,12 @@ import java.util.Objects;
 public final class CollectionUpdates {
 
     private final OpenCollections collections;
+    private final ChangeLists changes;
     private volatile CatalogImage catalog;
 
-    public CollectionUpdates(OpenCollections collections, CatalogImage catalog) {
+    public CollectionUpdates(
+            OpenCollections collections, ChangeLists changes, CatalogImage catalog) {
+        this.changes = changes;
         this.collections = collections;
         this.catalog = catalog;
     }
@@ -57,7 +67,11 @@ public final class CollectionUpdates {
         return catalog;
     }
 
-    /** Applies an entry that the catalog already includes. Only its collection may lack it. */
+    /**
+     * Applies an entry that the catalog already includes. Only its collection may lack it. The
+     * access is not checked, because a later entry may have changed it. Storage skips the entries
+     * that the access has rejected.
+     */
     public Result reapply(Lsn lsn, VectorOperation entry) {
         return switch (entry) {
             case VectorOperation.WriteRows _,
@@ -67,11 +81,14 @@ public final class CollectionUpdates {
                     VectorOperation.AttachVectors _,
                     VectorOperation.DeleteMatching _,
                     VectorOperation.ChangeSavedObject _,
-                    VectorOperation.DeleteBlob _ ->
-                    apply(lsn, entry);
+                    VectorOperation.DeleteBlob _,
+                    VectorOperation.CopyRows _ ->
+                    execute(lsn, entry);
             // Without a companion, the entry was rejected or its collection has been dropped.
             case VectorOperation.WriteBlob blob ->
-                    hasBlobs(blob.id()) ? apply(lsn, entry) : new Rejected(notFound(blob.id()));
+                    hasBlobs(blob.id()) ? execute(lsn, entry) : new Rejected(notFound(blob.id()));
+            case VectorOperation.CopyBlobs copy ->
+                    hasBlobs(copy.id()) ? execute(lsn, entry) : new RowsChanged(0);
             case VectorOperation.CreateDatabase _,
                     VectorOperation.DropDatabase _,
                     VectorOperation.CreateCollection _,
@@ -81,6 +98,7 @@ public final class CollectionUpdates {
                     VectorOperation.DefineCollection _,
                     VectorOperation.ChangeProperties _,
                     VectorOperation.DefineVectorField _,
+                    VectorOperation.SetAccess _,
                     VectorOperation.ClaimKey _,
                     VectorOperation.ComputeChecksum _,
                     VectorOperation.Malformed _ ->
@@ -93,6 +111,51 @@ public final class CollectionUpdates {
             catalog = catalog.withAttachmentsUsed();
         if (entry instanceof VectorOperation.ChangeRows) catalog = catalog.withRowChangesUsed();
         if (entry.formatLevel() >= FormatLevel.SCORERS) catalog = catalog.withScorersUsed();
+        if (entry.formatLevel() >= FormatLevel.RESHARDING) catalog = catalog.withGenerationsUsed();
+        CollectionId target = entry.targetCollection();
+        CollectionRecord record =
+                target == null ? null : catalog.record(BlobCompanion.ownerOf(target));
+        if (record == null) return execute(lsn, entry);
+        CollectionId id = record.info().id();
+        if (!accepts(record.access(), entry)) return new Rejected(new LynseError.Sealed(id));
+        Result result = execute(lsn, entry);
+        if (changes.isListed(id) && !(result instanceof Rejected)) recordKeys(id, entry, result);
+        return result;
+    }
+
+    /** Returns whether a generation accepts an entry that changes its rows or blobs. */
+    private static boolean accepts(CollectionAccess access, VectorOperation entry) {
+        return switch (entry) {
+            case VectorOperation.CopyRows copy -> access.acceptsCopies(copy.version());
+            case VectorOperation.CopyBlobs copy -> access.acceptsCopies(copy.version());
+            default -> access.acceptsWrites();
+        };
+    }
+
+    private void recordKeys(CollectionId id, VectorOperation entry, Result result) {
+        if (entry instanceof VectorOperation.Compact) return; // See compact.
+        Ids keys =
+                switch (entry) {
+                    case VectorOperation.WriteRows _ -> ((RowsWritten) result).ids();
+                    case VectorOperation.ChangeRows rows -> rows.change().ids();
+                    case VectorOperation.MarkRows rows -> rows.ids();
+                    case VectorOperation.AttachVectors attach -> attach.batch().ids();
+                    case VectorOperation.DeleteMatching delete -> delete.ids();
+                    case VectorOperation.CopyRows copy -> copy.rows().ids();
+                    case VectorOperation.WriteBlob blob -> Ids.of(List.of(RowId.of(blob.key())));
+                    case VectorOperation.DeleteBlob blob -> Ids.of(List.of(RowId.of(blob.key())));
+                    case VectorOperation.CopyBlobs copy -> copy.blobs().keys();
+                    default ->
+                            throw new IllegalStateException(
+                                    "the changed keys of "
+                                            + entry.getClass().getSimpleName()
+                                            + " are not defined");
+                };
+        changes.record(
+                id, id.equals(entry.targetCollection()) ? KeyKind.ROWS : KeyKind.BLOBS, keys);
+    }
+
+    private Result execute(Lsn lsn, VectorOperation entry) {
         try {
             return switch (entry) {
                 case VectorOperation.WriteRows(var id, var batch, var clock) ->
@@ -104,11 +167,10 @@ public final class CollectionUpdates {
                     if (!collection.hasApplied(lsn)) collection.setTombstones(lsn, ids, deleted);
                     yield new RowsMarked();
                 }
-                case VectorOperation.Compact(var id) -> {
-                    Collection collection = collections.get(id);
-                    yield new RowsCompacted(
-                            collection.hasApplied(lsn) ? 0 : collection.compact(lsn));
-                }
+                case VectorOperation.Compact(var id) -> compact(lsn, id);
+                case VectorOperation.SetAccess set -> setAccess(lsn, set);
+                case VectorOperation.CopyRows copy -> copyRows(lsn, copy);
+                case VectorOperation.CopyBlobs copy -> copyBlobs(lsn, copy);
                 case VectorOperation.AttachVectors(var id, var batch, var stored) -> {
                     Collection collection = collections.get(id);
                     if (!collection.hasApplied(lsn)) collection.attach(lsn, batch, stored);
@@ -187,6 +249,79 @@ public final class CollectionUpdates {
         return new RowsChanged(changed);
     }
 
+    private Result compact(Lsn lsn, CollectionId id) {
+        Collection collection = collections.get(id);
+        if (collection.hasApplied(lsn)) return new RowsCompacted(0);
+        // A list of changed keys can start during the compaction, so the view is always retained.
+        try (ReadView before = collection.view()) {
+            long removed = collection.compact(lsn);
+            if (removed > 0) changes.recordCompaction(id, before);
+            return new RowsCompacted(removed);
+        } catch (IOException failure) {
+            throw collection.reportFailure(failure);
+        }
+    }
+
+    private Result setAccess(Lsn lsn, VectorOperation.SetAccess set) {
+        VectorOperation.CreateCollection create = set.create();
+        if (create != null && catalog.record(set.id()) == null) {
+            requireDatabase(create.name());
+            requireUnused(set.id());
+            add(
+                    newRecord(lsn, set.id(), create, List.of(), CollectionProperties.NONE)
+                            .withAccess(set.access()));
+            return new DatabaseChanged();
+        }
+        CollectionRecord record = record(set.id());
+        if (create != null && !create.name().equals(record.info().name())) throw idInUse(set.id());
+        CollectionAccess current = record.access();
+        if (!current.allowsChangeTo(set.access())) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "cannot set collection %s to %s at version %d, because it is already %s at version %d"
+                                    .formatted(
+                                            set.id(),
+                                            set.access().mode(),
+                                            set.access().version(),
+                                            current.mode(),
+                                            current.version())));
+        }
+        catalog = catalog.with(record.withAccess(set.access()));
+        return new DatabaseChanged();
+    }
+
+    private Result copyRows(Lsn lsn, VectorOperation.CopyRows copy) {
+        CollectionRecord record = record(copy.id());
+        Collection collection = collections.get(copy.id());
+        CopiedRows rows = copy.rows();
+        if (collection.hasApplied(lsn)) return new RowsChanged(0);
+        int dimension = record.dimensionAt(lsn);
+        if (dimension > 0 && rows.dimension() > 0 && rows.dimension() != dimension) {
+            throw invalid(
+                    "dimension",
+                    "Dimension mismatch: expected " + dimension + ", got " + rows.dimension());
+        }
+        if (rows.elementType() != record.info().elementType()) {
+            throw invalid(
+                    "element_type",
+                    "the copied rows do not have the element type of the collection");
+        }
+        collection.copy(lsn, rows, copy.used());
+        if (rows.dimension() > 0 && record.info().dimension() == 0) {
+            catalog = catalog.with(record.withDimension(rows.dimension(), lsn));
+        }
+        return new RowsChanged(rows.ids().size());
+    }
+
+    private Result copyBlobs(Lsn lsn, VectorOperation.CopyBlobs copy) {
+        List<BlobWriter.Change> blobs = copy.blobs().blobs();
+        if (record(copy.id()).blobCompanion() != null || copy.blobs().hasContent()) {
+            Collection companion = openBlobs(lsn, copy.id());
+            if (!companion.hasApplied(lsn)) BlobWriter.write(companion, lsn, blobs);
+        }
+        return new RowsChanged(blobs.size());
+    }
+
     private Result defineVectorField(VectorOperation.DefineVectorField define) {
         CollectionRecord record = record(define.id());
         VectorField field = define.field();
@@ -221,7 +356,8 @@ public final class CollectionUpdates {
         return record != null && record.blobCompanion() != null;
     }
 
-    private Result writeBlob(Lsn lsn, CollectionId id, String key, ByteBuffer content) {
+    /** Returns the companion of a collection, and creates it if necessary. */
+    private Collection openBlobs(Lsn lsn, CollectionId id) {
         if (!hasBlobs(id)) {
             // A collection's data must be in entries after its creation, so the companion counts
             // as created by the previous entry.
@@ -229,7 +365,11 @@ public final class CollectionUpdates {
             collections.open(Objects.requireNonNull(owner.blobCompanion()), Lsn.NONE);
             catalog = catalog.with(owner);
         }
-        Collection companion = collections.get(BlobCompanion.idFor(id));
+        return collections.get(BlobCompanion.idFor(id));
+    }
+
+    private Result writeBlob(Lsn lsn, CollectionId id, String key, ByteBuffer content) {
+        Collection companion = openBlobs(lsn, id);
         if (!companion.hasApplied(lsn)) BlobWriter.write(companion, lsn, key, content);
         return new RowsChanged(1);
     }
@@ -258,10 +398,12 @@ public final class CollectionUpdates {
     }
 
     private Result dropDatabase(Lsn lsn, String database, long idLimit) {
-        for (CollectionInfo info : catalog.collections(database)) {
+        boolean emptied = catalog.hasDatabase(database);
+        for (CollectionInfo info : catalog.generations()) {
+            if (!info.name().database().equals(database)) continue;
             if (info.id().value() < idLimit) dropCollection(lsn, info.id());
+            else emptied = false;
         }
-        boolean emptied = catalog.hasDatabase(database) && catalog.collections(database).isEmpty();
         if (emptied) catalog = catalog.withoutDatabase(database);
         return new DatabaseChanged();
     }
@@ -272,53 +414,77 @@ public final class CollectionUpdates {
             List<VectorField> fields,
             CollectionProperties properties) {
         CollectionName name = create.name();
-        if (!catalog.hasDatabase(name.database())) {
-            throw new LynseException(new LynseError.NotFound("database", name.database()));
-        }
+        requireDatabase(name);
         CollectionId id = create.id() != null ? create.id() : new CollectionId(catalog.nextId());
         CollectionRecord sameId = catalog.record(id);
         // This is a retry, whose first response may have been lost.
         if (sameId != null && sameId.info().name().equals(name)) {
             return new CollectionChanged(sameId.info());
         }
-        if (sameId != null || !catalog.isUnused(id) || !BlobCompanion.isOwnerId(id)) {
-            throw new LynseException(
-                    new LynseError.Conflict(
-                            "collection id " + id + " is already assigned to another collection"));
-        }
+        requireUnused(id);
         if (catalog.find(name).isPresent()) {
             throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
         }
         if (catalog.findByAlias(name).isPresent())
             throw new LynseException(AliasChange.nameIsAlias(name));
+        CollectionRecord record = newRecord(lsn, id, create, fields, properties);
+        add(record);
+        return new CollectionChanged(record.info());
+    }
+
+    private void requireDatabase(CollectionName name) {
+        if (!catalog.hasDatabase(name.database())) {
+            throw new LynseException(new LynseError.NotFound("database", name.database()));
+        }
+    }
+
+    private void requireUnused(CollectionId id) {
+        if (!catalog.isUnused(id) || !BlobCompanion.isOwnerId(id)) throw idInUse(id);
+    }
+
+    private static LynseException idInUse(CollectionId id) {
+        return new LynseException(
+                new LynseError.Conflict(
+                        "collection id " + id + " is already assigned to another collection"));
+    }
+
+    private static CollectionRecord newRecord(
+            Lsn lsn,
+            CollectionId id,
+            VectorOperation.CreateCollection create,
+            List<VectorField> fields,
+            CollectionProperties properties) {
         create.spec().requireValid();
         var info =
                 new CollectionInfo(
                         id,
-                        name,
+                        create.name(),
                         create.spec().dimension(),
                         create.spec().elementType(),
                         create.spec().description(),
                         create.mode());
-        var record =
-                new CollectionRecord(
-                        info,
-                        create.parameters(),
-                        lsn,
-                        Lsn.NONE,
-                        fields,
-                        Lsn.NONE,
-                        List.of(),
-                        properties);
+        return new CollectionRecord(
+                info,
+                create.parameters(),
+                lsn,
+                Lsn.NONE,
+                fields,
+                Lsn.NONE,
+                List.of(),
+                properties,
+                CollectionAccess.INITIAL);
+    }
+
+    private void add(CollectionRecord record) {
         collections.open(record, Lsn.NONE);
         catalog = catalog.with(record);
-        return new CollectionChanged(info);
     }
 
     private Result dropCollection(Lsn lsn, CollectionId id) {
         CollectionRecord record = catalog.record(id);
         if (record != null) collections.drop(record, lsn);
         catalog = catalog.without(id);
+        changes.discard(id, "the collection was dropped");
         return new DatabaseChanged();
     }
 

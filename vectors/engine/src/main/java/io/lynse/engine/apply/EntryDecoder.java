@@ -201,6 +201,9 @@ public final class EntryDecoder {
                     AttachmentEntries.defineVectorField(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
             case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);
+            case SET_ACCESS -> GenerationEntries.setAccess(payload);
+            case COPY_ROWS -> GenerationEntries.copyRows(payload);
+            case COPY_BLOBS -> GenerationEntries.copyBlobs(payload);
             case CHANGE_SAVED_OBJECT -> {
                 SavedObjectWire.Entry entry = SavedObjectWire.parse(payload);
                 yield withWriteId(
@@ -237,7 +240,7 @@ public final class EntryDecoder {
         return id;
     }
 
-    private static VectorOperation.CreateCollection createCollection(CreateCollection create) {
+    static VectorOperation.CreateCollection createCollection(CreateCollection create) {
         IndexMode mode = create.hasIndexMode() ? mode(create.getIndexMode()) : null;
         return new VectorOperation.CreateCollection(
                 create.getCollectionId() == 0 ? null : new CollectionId(create.getCollectionId()),

@@ -1,6 +1,8 @@
 package io.lynse.engine.apply;
 
+import io.lynse.engine.blob.CopiedBlobs;
 import io.lynse.engine.catalog.BlobCompanion;
+import io.lynse.engine.row.CopiedRows;
 import io.lynse.error.LynseError;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionId;
@@ -17,8 +19,10 @@ import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.change.RowChange;
+import io.lynse.model.copy.UsedIds;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.storage.entry.Operation;
 
 import org.jspecify.annotations.Nullable;
@@ -118,6 +122,25 @@ public sealed interface VectorOperation extends Operation {
     record ChangeSavedObject(SavedObjectChange change) implements VectorOperation {}
 
     /**
+     * Sets the access of a generation.
+     *
+     * @param create creates the generation if it does not exist, even if its name is in use
+     */
+    record SetAccess(CollectionId id, CollectionAccess access, @Nullable CreateCollection create)
+            implements VectorOperation {}
+
+    /**
+     * Replaces or removes rows of a generation that receives a copy.
+     *
+     * @param version see {@link CollectionAccess#acceptsCopies}
+     */
+    record CopyRows(CollectionId id, long version, CopiedRows rows, UsedIds used)
+            implements VectorOperation {}
+
+    /** Like {@link CopyRows}, for blobs. */
+    record CopyBlobs(CollectionId id, long version, CopiedBlobs blobs) implements VectorOperation {}
+
+    /**
      * Changes no data, but records its write id in the deduplication table.
      *
      * @param ids the ids assigned to the request's rows, or null if the request supplies them
@@ -155,6 +178,7 @@ public sealed interface VectorOperation extends Operation {
                             define.create().formatLevel(),
                             VectorField.formatLevel(define.vectorFields()));
             case DefineVectorField define -> define.field().formatLevel();
+            case SetAccess _, CopyRows _, CopyBlobs _ -> FormatLevel.RESHARDING;
             default -> FormatLevel.VECTORS;
         };
     }
@@ -176,6 +200,8 @@ public sealed interface VectorOperation extends Operation {
             case WriteBlob blob -> BlobCompanion.idFor(blob.id());
             case DeleteBlob blob -> BlobCompanion.idFor(blob.id());
             case ChangeSavedObject _ -> SavedObjectChange.COLLECTION;
+            case CopyRows copy -> copy.id();
+            case CopyBlobs copy -> BlobCompanion.idFor(copy.id());
             default -> null;
         };
     }
@@ -188,6 +214,10 @@ public sealed interface VectorOperation extends Operation {
             case UpdateCollection update -> update.index() != null && update.index().mode() != null;
             case ChangeAliases _, DefineCollection _, ChangeProperties _ -> true;
             case ChangeSavedObject saved -> saved.change().value().hasRemaining();
+            case CopyRows _, CopyBlobs _ -> true;
+            // A sealed collection must be able to open again while the disk is full.
+            case SetAccess set ->
+                    set.create() != null && set.access().mode() == CollectionAccess.Mode.RECEIVING;
             // These entries free space, immediately or later.
             case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
             case DeleteMatching _, DeleteBlob _ -> false;
@@ -212,6 +242,7 @@ public sealed interface VectorOperation extends Operation {
         return switch (this) {
             case WriteRows rows -> rows.clock();
             case ChangeRows rows -> rows.clock();
+            case CopyRows copy -> copy.rows().largestClock();
             default -> 0;
         };
     }

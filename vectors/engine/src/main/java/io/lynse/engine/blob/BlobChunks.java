@@ -3,10 +3,10 @@ package io.lynse.engine.blob;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.RowFinder;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
 
+import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -85,9 +85,31 @@ final class BlobChunks {
      */
     byte @Nullable [] read(String key, int chunk) throws IOException {
         if (!exists(key, chunk)) return null;
-        ViewPart part = view.parts().get(finder.part());
-        PartRows rows = readers.computeIfAbsent(finder.part(), _ -> part.rows());
+        PartRows rows = foundRows();
         rows.verifiedVector(finder.row()); // The hash also covers the fields column.
         return rows.fields(finder.row());
+    }
+
+    /**
+     * Like {@link #read}, for a chunk of a blob with the given length.
+     *
+     * @throws CorruptIndexException also if the chunk is missing
+     */
+    byte[] readExisting(String key, int chunk, int length) throws IOException {
+        byte[] encoded = read(key, chunk);
+        if (encoded == null || blobLength(encoded) != length) {
+            throw new CorruptIndexException(
+                    "chunk " + chunk + " of a blob is missing", view.reader().toString());
+        }
+        return encoded;
+    }
+
+    /** Returns the hash of the row that {@link #exists} has just found. */
+    long foundHash() throws IOException {
+        return foundRows().hash(finder.row());
+    }
+
+    private PartRows foundRows() {
+        return readers.computeIfAbsent(finder.part(), part -> view.parts().get(part).rows());
     }
 }

@@ -1,17 +1,21 @@
 package io.lynse.engine.blob;
 
+import io.lynse.compute.ComputePool;
+import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.read.IdOrder;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.RowId;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.reshard.KeyHashes;
 
-import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +40,12 @@ import java.util.TreeSet;
 public final class BlobReader {
 
     private static final BytesRef FIRST_ROWS = RowKey.ofText(BlobChunks.FIRST_PREFIX);
+
+    /** The smallest key above those of all first rows. */
+    private static final BytesRef AFTER_FIRST_ROWS = RowKey.ofText("0;");
+
+    /** A page of hashes ends with the blob that reaches this number of chunks. */
+    private static final int PAGE_CHUNKS_MAX = 1 << 16;
 
     private BlobReader() {}
 
@@ -62,11 +73,8 @@ public final class BlobReader {
         while (out.hasRemaining()) {
             int position = (int) range.offset() + out.position();
             int index = position / BlobChunks.CHUNK_BYTES;
-            byte[] chunk = index == 0 ? first : chunks.read(key, index);
-            if (chunk == null || BlobChunks.blobLength(chunk) != length) {
-                throw new CorruptIndexException(
-                        "chunk " + index + " of a blob is missing", view.reader().toString());
-            }
+            byte[] chunk =
+                    index == 0 && first != null ? first : chunks.readExisting(key, index, length);
             int from = BlobChunks.HEADER_BYTES + position % BlobChunks.CHUNK_BYTES;
             out.put(chunk, from, Math.min(out.remaining(), chunk.length - from));
         }
@@ -89,13 +97,61 @@ public final class BlobReader {
             for (int row = 0; row < memtable.size(); row++) {
                 if (!memtable.isLive(row)) continue;
                 BytesRef id = rows.key(row);
-                if (StringHelper.startsWith(id, FIRST_ROWS) && id.compareTo(start) > 0)
-                    offer(id, limit, smallest);
+                if (isFirstChunk(id) && id.compareTo(start) > 0) offer(id, limit, smallest);
             }
         }
-        return smallest.stream()
-                .map(id -> RowKey.id(id).toString().substring(BlobChunks.FIRST_PREFIX.length()))
-                .toList();
+        return smallest.stream().map(BlobReader::keyOf).toList();
+    }
+
+    /**
+     * Lists the first blobs after a key. The hash of a blob is the sum of the hashes of its chunks.
+     * It omits their order stamps, which depend on how the blob was written.
+     *
+     * @param after null to start at the first key
+     */
+    public static KeyHashes hashes(
+            ReadView view,
+            @Nullable String after,
+            int limit,
+            long keyBytesMax,
+            RequestMemory memory)
+            throws IOException {
+        BytesRef from =
+                RowKey.successor(
+                        RowKey.ofText(
+                                BlobChunks.FIRST_PREFIX + Objects.requireNonNullElse(after, "")));
+        IdOrder.Page page =
+                IdOrder.select(
+                        FilteredRows.all(view),
+                        new IdOrder.Range(
+                                from,
+                                AFTER_FIRST_ROWS,
+                                limit,
+                                keyBytesMax,
+                                /* withTombstones= */ false),
+                        memory);
+        var chunks = new BlobChunks(view);
+        var entries = new ArrayList<KeyHashes.Entry>();
+        int visited = 0;
+        for (BytesRef first : page.rows().keySet()) {
+            if (visited >= PAGE_CHUNKS_MAX) return new KeyHashes(entries, true);
+            ComputePool.checkpoint();
+            String key = keyOf(first);
+            long hash = 0;
+            for (int chunk = 0; chunks.exists(key, chunk); chunk++, visited++)
+                hash += chunks.foundHash();
+            entries.add(new KeyHashes.Entry(RowId.of(key), hash));
+        }
+        return new KeyHashes(entries, page.more());
+    }
+
+    /** Returns whether a row of a companion collection is the first chunk of a blob. */
+    public static boolean isFirstChunk(BytesRef rowKey) {
+        return StringHelper.startsWith(rowKey, FIRST_ROWS);
+    }
+
+    private static String keyOf(BytesRef firstChunk) {
+        return RowKey.id(firstChunk).toString().substring(BlobChunks.FIRST_PREFIX.length());
     }
 
     private static void addKeys(
@@ -106,9 +162,7 @@ public final class BlobReader {
         TermsEnum ids = terms.iterator();
         if (ids.seekCeil(start) == TermsEnum.SeekStatus.END) return;
         PostingsEnum docs = null;
-        for (BytesRef id = ids.term();
-                id != null && StringHelper.startsWith(id, FIRST_ROWS);
-                id = ids.next()) {
+        for (BytesRef id = ids.term(); id != null && isFirstChunk(id); id = ids.next()) {
             if (id.equals(start)) continue;
             docs = ids.postings(docs, PostingsEnum.NONE);
             while (docs.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {

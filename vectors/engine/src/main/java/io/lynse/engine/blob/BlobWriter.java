@@ -5,6 +5,7 @@ import io.lynse.engine.row.RowCounts;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Lsn;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -34,42 +37,66 @@ public final class BlobWriter {
 
     private static final byte FIELDS_PRESENT = 1;
 
+    /**
+     * The new state of one blob.
+     *
+     * @param content null to delete the blob
+     */
+    public record Change(String key, @Nullable ByteBuffer content) {
+        private int length() {
+            return content == null ? 0 : content.remaining();
+        }
+
+        private int chunks() {
+            return content == null ? 0 : BlobChunks.count(length());
+        }
+    }
+
     private BlobWriter() {}
 
     /** Stores a blob, and replaces any blob with the same key. */
     public static void write(Collection companion, Lsn lsn, String key, ByteBuffer content) {
+        write(companion, lsn, List.of(new Change(key, content)));
+    }
+
+    /** Stores and deletes blobs with distinct keys, as one entry. */
+    public static void write(Collection companion, Lsn lsn, List<Change> changes) {
         RowCounts counts = companion.counts();
         if (counts.tombstones() >= Math.max(COMPACTION_TOMBSTONES_MIN, counts.live())) {
             // The entry must not count as applied yet. If a commit follows this step, replay finds
             // nothing to compact and reaches the same state.
             companion.compact(companion.applied());
         }
-        replace(companion, lsn, key, content, storedChunks(companion, key));
+        replace(companion, lsn, changes, storedChunks(companion, changes));
     }
 
     /** Deletes a blob, and returns whether it existed. */
     public static boolean delete(Collection companion, Lsn lsn, String key) {
-        int stored = storedChunks(companion, key);
-        replace(companion, lsn, key, null, stored);
-        return stored > 0;
+        List<Change> deletion = List.of(new Change(key, null));
+        int[] stored = storedChunks(companion, deletion);
+        replace(companion, lsn, deletion, stored);
+        return stored[0] > 0;
     }
 
-    private static int storedChunks(Collection companion, String key) {
+    private static int[] storedChunks(Collection companion, List<Change> changes) {
         return companion.inspect(
                 view -> {
                     var chunks = new BlobChunks(view);
-                    int count = 0;
-                    while (chunks.exists(key, count)) count++;
-                    return count;
+                    var counts = new int[changes.size()];
+                    for (int i = 0; i < counts.length; i++) {
+                        while (chunks.exists(changes.get(i).key(), counts[i])) counts[i]++;
+                    }
+                    return counts;
                 });
     }
 
-    /** Writes the chunks of the content, if any, and empties the remaining stored chunks. */
-    private static void replace(
-            Collection companion, Lsn lsn, String key, @Nullable ByteBuffer content, int stored) {
-        int length = content == null ? 0 : content.remaining();
-        int used = content == null ? 0 : BlobChunks.count(length);
-        int rows = Math.max(used, stored);
+    /** Writes the chunks of the contents, and empties the remaining stored chunks. */
+    private static void replace(Collection companion, Lsn lsn, List<Change> changes, int[] stored) {
+        int rows =
+                IntStream.range(0, stored.length)
+                        .map(i -> Math.max(changes.get(i).chunks(), stored[i]))
+                        .sum();
+        long length = changes.stream().mapToLong(Change::length).sum();
         // The batch is off-heap, because a large blob could exhaust a small heap.
         try (Arena arena = Arena.ofConfined()) {
             ByteBuffer records =
@@ -77,14 +104,22 @@ public final class BlobWriter {
                             .asByteBuffer()
                             .order(ByteOrder.LITTLE_ENDIAN);
             var starts = new int[rows + 1];
-            for (int row = 0; row < rows; row++) {
-                records.put(FIELDS_PRESENT);
-                if (content != null && row < used) {
-                    BlobChunks.encode(content, row, records);
-                } else {
-                    records.put(Fields.EMPTY.encoded());
+            var written = new ArrayList<RowId>(rows);
+            var emptied = new ArrayList<RowId>();
+            for (int i = 0; i < stored.length; i++) {
+                Change change = changes.get(i);
+                ByteBuffer content = change.content();
+                for (int chunk = 0; chunk < Math.max(change.chunks(), stored[i]); chunk++) {
+                    written.add(BlobChunks.id(change.key(), chunk));
+                    records.put(FIELDS_PRESENT);
+                    if (content != null && chunk < change.chunks()) {
+                        BlobChunks.encode(content, chunk, records);
+                    } else {
+                        records.put(Fields.EMPTY.encoded());
+                        emptied.add(written.getLast());
+                    }
+                    starts[written.size()] = records.position();
                 }
-                starts[row + 1] = records.position();
             }
             var zeros =
                     new Vectors(
@@ -93,14 +128,9 @@ public final class BlobWriter {
                     new RowBatch(
                             WriteKind.UPSERT,
                             zeros,
-                            ids(key, 0, rows),
+                            Ids.of(written),
                             FieldBlock.trusted(records.flip(), starts));
-            companion.writeAndDelete(lsn, batch, /* clock= */ 0, ids(key, used, rows));
+            companion.writeAndDelete(lsn, batch, /* clock= */ 0, Ids.of(emptied));
         }
-    }
-
-    private static Ids ids(String key, int from, int to) {
-        return Ids.of(
-                IntStream.range(from, to).mapToObj(chunk -> BlobChunks.id(key, chunk)).toList());
     }
 }

@@ -6,12 +6,17 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** An immutable snapshot of a node's databases and collections. */
+/**
+ * An immutable snapshot of a node's databases and collections. During a resharding, several
+ * generations can have one name. The name then denotes the oldest one that accepts reads, if there
+ * is any. Only {@link #generations} and the lookups by id include the others.
+ */
 public interface Catalog {
 
     /** Returns the database names in sorted order. */
@@ -54,4 +59,10 @@ public interface Catalog {
      * Returns the properties of a collection, or no properties if the collection does not exist.
      */
     CollectionProperties properties(CollectionId id);
+
+    /** Returns all stored generations, whatever their access, sorted by name and then by id. */
+    List<CollectionInfo> generations();
+
+    /** Returns {@link CollectionAccess#MISSING} if the generation does not exist. */
+    CollectionAccess access(CollectionId id);
 }

@@ -7,9 +7,11 @@ import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.ReshardWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CatalogCollection;
 import io.lynse.wire.v1.CatalogState;
@@ -29,6 +31,7 @@ public final class CatalogCodec {
         out.setUsesAttachments(catalog.usesAttachments());
         out.setUsesRowChanges(catalog.usesRowChanges());
         out.setUsesScorers(catalog.usesScorers());
+        out.setUsesGenerations(catalog.usesGenerations());
         for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
             out.addSkippedCollectionIds(
@@ -76,7 +79,8 @@ public final class CatalogCodec {
                                     .toList(),
                             Lsn.NONE,
                             each.getAliasesList(),
-                            DefinitionWire.properties(each.getPropertiesList())));
+                            DefinitionWire.properties(each.getPropertiesList()),
+                            ReshardWire.access(each.getAccess())));
         }
         var skipped =
                 new SkippedIds(
@@ -93,6 +97,7 @@ public final class CatalogCodec {
                         state.getNextCollectionId(),
                         skipped);
         if (savedObjectsAfter != null) image = image.withSavedObjectsAfter(savedObjectsAfter);
+        if (state.getUsesGenerations()) return image.withGenerationsUsed();
         if (state.getUsesScorers()) return image.withScorersUsed();
         if (state.getUsesRowChanges()) return image.withRowChangesUsed();
         return state.getUsesAttachments() ? image.withAttachmentsUsed() : image;
@@ -112,6 +117,8 @@ public final class CatalogCodec {
                         .addAllProperties(DefinitionWire.messages(record.properties()))
                         .setCreatedLsn(record.created().value())
                         .setDimensionLsn(record.dimensionFixed().value());
+        if (!record.access().equals(CollectionAccess.INITIAL))
+            out.setAccess(ReshardWire.message(record.access()));
         String description = info.description();
         if (description != null) out.setDescription(description);
         IndexMode mode = info.indexMode();

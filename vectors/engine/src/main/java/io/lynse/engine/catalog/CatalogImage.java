@@ -11,6 +11,7 @@ import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.wire.v1.CatalogState;
@@ -158,6 +159,20 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     }
 
     @Override
+    public List<CollectionInfo> generations() {
+        return byId.values().stream()
+                .map(CollectionRecord::info)
+                .sorted(Comparator.comparing(CollectionInfo::name, CatalogImage::compare))
+                .toList();
+    }
+
+    @Override
+    public CollectionAccess access(CollectionId id) {
+        CollectionRecord record = record(id);
+        return record == null ? CollectionAccess.MISSING : record.access();
+    }
+
+    @Override
     public List<StoredCollection> storedCollections() {
         return storedRecords().stream()
                 .map(record -> new StoredCollection(record.info().id(), record.created()))
@@ -267,6 +282,18 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return withLevel(FormatLevel.SCORERS);
     }
 
+    /** Returns whether an entry that needs {@code FormatLevel.RESHARDING} was ever applied. */
+    boolean usesGenerations() {
+        return formatLevel >= FormatLevel.RESHARDING;
+    }
+
+    /**
+     * Returns an image whose file is refused by a release without that level. This is permanent.
+     */
+    public CatalogImage withGenerationsUsed() {
+        return withLevel(FormatLevel.RESHARDING);
+    }
+
     private CatalogImage withLevel(int level) {
         return formatLevel >= level
                 ? this
@@ -308,9 +335,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     public CatalogImage with(CollectionRecord record) {
         var ids = new TreeMap<>(byId);
         ids.put(record.info().id().value(), record);
-        TreeMap<CollectionName, CollectionRecord> names = names();
-        names.put(record.info().name(), record);
-        return changed(ids, names, record.info().id());
+        return changed(ids, namesAfterChange(ids, record.info().name()), record.info().id());
     }
 
     /**
@@ -320,9 +345,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     public CatalogImage without(CollectionId id) {
         var ids = new TreeMap<>(byId);
         CollectionRecord removed = ids.remove(id.value());
-        TreeMap<CollectionName, CollectionRecord> names = names();
-        if (removed != null) names.remove(removed.info().name());
-        return changed(ids, names, id);
+        return changed(
+                ids, removed == null ? byName : namesAfterChange(ids, removed.info().name()), id);
     }
 
     private CatalogImage changed(
@@ -341,9 +365,19 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                 savedObjects);
     }
 
-    private TreeMap<CollectionName, CollectionRecord> names() {
+    /**
+     * Resolves one name again. Two of its generations accept reads only before the switch of a
+     * resharding, when the older one is still current.
+     */
+    private TreeMap<CollectionName, CollectionRecord> namesAfterChange(
+            TreeMap<Long, CollectionRecord> ids, CollectionName name) {
         var names = new TreeMap<CollectionName, CollectionRecord>(CatalogImage::compare);
         names.putAll((Map<CollectionName, CollectionRecord>) byName);
+        names.remove(name);
+        ids.values().stream()
+                .filter(each -> each.info().name().equals(name) && each.access().acceptsReads())
+                .findFirst()
+                .ifPresent(current -> names.put(name, current));
         return names;
     }
 

@@ -7,6 +7,7 @@ import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The catalog record of a collection.
+ * The catalog record of one generation of a collection.
  *
  * @param indexParameters the parameters that were supplied with the index mode
  * @param created the entry that created the collection
@@ -34,7 +35,8 @@ public record CollectionRecord(
         List<VectorField> vectorFields,
         Lsn blobsAfter,
         List<String> aliases,
-        CollectionProperties properties) {
+        CollectionProperties properties,
+        CollectionAccess access) {
 
     public CollectionRecord {
         aliases = aliases.stream().sorted().toList();
@@ -53,7 +55,8 @@ public record CollectionRecord(
                 List.of(),
                 Lsn.NONE,
                 List.of(),
-                CollectionProperties.NONE);
+                CollectionProperties.NONE,
+                CollectionAccess.INITIAL);
     }
 
     /**
@@ -81,7 +84,8 @@ public record CollectionRecord(
                 vectorFields,
                 lsn,
                 aliases,
-                properties);
+                properties,
+                access);
     }
 
     public @Nullable VectorField vectorField(String name) {
@@ -104,7 +108,8 @@ public record CollectionRecord(
                 fields,
                 blobsAfter,
                 aliases,
-                properties);
+                properties,
+                access);
     }
 
     /**
@@ -130,7 +135,8 @@ public record CollectionRecord(
                 vectorFields,
                 blobsAfter,
                 aliases,
-                properties);
+                properties,
+                access);
     }
 
     public CollectionRecord withDescription(String description) {
@@ -148,7 +154,8 @@ public record CollectionRecord(
                 vectorFields,
                 blobsAfter,
                 aliases,
-                properties);
+                properties,
+                access);
     }
 
     public CollectionRecord withIndex(@Nullable IndexMode mode, IndexParameters parameters) {
@@ -166,7 +173,8 @@ public record CollectionRecord(
                 vectorFields,
                 blobsAfter,
                 aliases,
-                properties);
+                properties,
+                access);
     }
 
     CollectionRecord withAliases(List<String> names) {
@@ -178,7 +186,8 @@ public record CollectionRecord(
                 vectorFields,
                 blobsAfter,
                 names,
-                properties);
+                properties,
+                access);
     }
 
     public CollectionRecord withProperties(CollectionProperties changed) {
@@ -190,6 +199,20 @@ public record CollectionRecord(
                 vectorFields,
                 blobsAfter,
                 aliases,
+                changed,
+                access);
+    }
+
+    public CollectionRecord withAccess(CollectionAccess changed) {
+        return new CollectionRecord(
+                info,
+                indexParameters,
+                created,
+                dimensionFixed,
+                vectorFields,
+                blobsAfter,
+                aliases,
+                properties,
                 changed);
     }
 }

@@ -9,6 +9,7 @@ import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseException;
 import io.lynse.files.Closeables;
@@ -21,6 +22,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.copy.UsedIds;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.ScrubRateLimiter;
@@ -214,6 +216,11 @@ public final class Collection implements AutoCloseable {
         return state.reportCorruption(corruption);
     }
 
+    /** Like {@link #reportCorruption}, for any other failure of the files. */
+    public LynseException reportFailure(IOException failure) {
+        return state.reportCorruption(failure);
+    }
+
     /**
      * Deletes the directory of a closed collection.
      *
@@ -376,6 +383,17 @@ public final class Collection implements AutoCloseable {
      */
     public long change(Lsn lsn, RowChange change, long clock) {
         return state.change(lsn, change, clock);
+    }
+
+    /**
+     * Replaces rows by their state in another generation, including their order stamps and
+     * tombstones. Rows that the copy lacks are permanently removed. The caller must check the
+     * dimension and the element type.
+     *
+     * @throws CollectionUnavailableException if the collection is or becomes unavailable
+     */
+    public void copy(Lsn lsn, CopiedRows copies, UsedIds used) {
+        state.copy(lsn, copies, used);
     }
 
     /**

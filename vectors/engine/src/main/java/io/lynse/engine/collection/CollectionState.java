@@ -7,6 +7,7 @@ import io.lynse.engine.memtable.Layers;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -21,6 +22,7 @@ import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangeRules;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.copy.UsedIds;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.disk.DiskFull;
 
@@ -201,6 +203,32 @@ final class CollectionState implements FlushCycle.Owner {
                     }
                     rows.setTombstones(plan.deleted(), true);
                     return (long) plan.changedRows();
+                });
+    }
+
+    /** See {@link Collection#copy}. */
+    void copy(Lsn lsn, CopiedRows copies, UsedIds used) {
+        long bytes =
+                Memtable.estimateBytes(
+                        (int) copies.existing().count(),
+                        copies.dimension(),
+                        elementType,
+                        copies.contentBytes());
+        flushScheduler.budget().awaitCapacity(bytes);
+        apply(
+                lsn,
+                () -> {
+                    RowTable rows = copies.dimension() == 0 ? table : tableFor(copies.dimension());
+                    if (rows == null) return false;
+                    boolean direct = bypassesMemtable(bytes, 0);
+                    // The flush can release the lock, so it must precede all changes.
+                    if (direct || rows.needsFlushFor(copies)) {
+                        segmentWriter.copyAfterFlush(flushAll(rows), copies, direct);
+                    } else {
+                        rows.copy(copies);
+                    }
+                    rows.inherit(used);
+                    return true;
                 });
     }
 

@@ -3,6 +3,7 @@ package io.lynse.engine.collection;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+import io.lynse.model.copy.UsedIds;
 
 /** A mutable version of {@link RowCounts}. */
 final class RowCounter {
@@ -43,6 +44,18 @@ final class RowCounter {
         } else {
             largestIntId = Math.max(largestIntId, ids.intAt(row));
         }
+    }
+
+    /** Records that a row was permanently removed. */
+    void recordRemoval(boolean tombstoned) {
+        rows--;
+        if (tombstoned) tombstones--;
+    }
+
+    /** Records the ids of an earlier generation as if this one had stored them. */
+    void inherit(UsedIds used) {
+        largestIntId = Math.max(largestIntId, used.maxId());
+        holdsTextIds |= used.holdsTextIds();
     }
 
     void recordStamp(long clock) {

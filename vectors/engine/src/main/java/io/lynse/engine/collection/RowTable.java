@@ -12,12 +12,14 @@ import io.lynse.engine.memtable.Overlay;
 import io.lynse.engine.memtable.RowLocation;
 import io.lynse.engine.memtable.RowLookup;
 import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
+import io.lynse.model.OrderStamp;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
@@ -27,6 +29,7 @@ import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.NetChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.copy.UsedIds;
 import io.lynse.model.field.Fields;
 
 import org.apache.lucene.util.BytesRef;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -54,7 +58,12 @@ final class RowTable {
      * The version of a row in a lower layer, which a write to the active memtable would override.
      */
     private record LowerVersion(
-            boolean tombstoned, long clock, int place, int frozenSlot, int segment, int doc) {}
+            boolean tombstoned, long clock, int place, int frozenSlot, int segment, int doc) {
+        LowerVersion withStamp(OrderStamp stamp) {
+            return new LowerVersion(
+                    tombstoned, stamp.clock(), stamp.position(), frozenSlot, segment, doc);
+        }
+    }
 
     private final int dimension;
     private final ElementType elementType;
@@ -467,6 +476,82 @@ final class RowTable {
 
     private static VectorChanges changesOf(List<VectorChanges> perRow, int row) {
         return perRow.isEmpty() ? VectorChanges.NONE : perRow.get(row);
+    }
+
+    /**
+     * Returns whether the memtables must be flushed before a copy. They can neither remove a row
+     * nor change the order stamp of a slot.
+     */
+    boolean needsFlushFor(CopiedRows copies) throws IOException {
+        Ids ids = copies.ids();
+        MemtableSnapshot slots = active.snapshot();
+        for (int row = 0; row < ids.size(); row++) {
+            int slot = active.find(ids, row);
+            if (slot == MemtableSnapshot.ABSENT) {
+                if (!copies.exists(row) && findBelow(ids, row) != null) return true;
+            } else if (!copies.exists(row)
+                    || !copies.stamp(row)
+                            .equals(new OrderStamp(slots.clock(slot), slots.place(slot)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Counts the stored rows that a copy lacks as removed. All rows must be flushed.
+     *
+     * @return their ids, which the caller must delete from Lucene
+     */
+    List<RowId> removeAbsent(CopiedRows copies) throws IOException {
+        Ids ids = copies.ids();
+        var removed = new ArrayList<RowId>();
+        for (int row = 0; row < ids.size(); row++) {
+            LowerVersion lower = copies.exists(row) ? null : findBelow(ids, row);
+            if (lower == null) continue;
+            counter.recordRemoval(lower.tombstoned);
+            removed.add(ids.get(row));
+        }
+        return removed;
+    }
+
+    /** Writes the existing rows of a copy. See {@link #needsFlushFor} for the precondition. */
+    void copy(CopiedRows copies) throws IOException {
+        for (int row : copies.existing().toArray()) copyRow(copies, row);
+    }
+
+    /** Like {@link #copy}, but writes directly to Lucene as {@link #writeThrough} does. */
+    void copyThrough(CopiedRows copies, long partBytes, Sink sink) throws IOException {
+        filter = null; // New rows bypass the filter, so it must be rebuilt.
+        filterNeeded = true;
+        int[] existing = copies.existing().toArray();
+        writeInParts(existing.length, n -> copyRow(copies, existing[n]), partBytes, sink);
+    }
+
+    private void copyRow(CopiedRows copies, int row) throws IOException {
+        Ids ids = copies.ids();
+        CopiedRows.Row copy = copies.read(row);
+        OrderStamp stamp = copy.stamp();
+        int slot = active.find(ids, row);
+        LowerVersion lower = slot == MemtableSnapshot.ABSENT ? findBelow(ids, row) : null;
+        boolean hadTombstone = false;
+        if (slot != MemtableSnapshot.ABSENT) {
+            hadTombstone = active.isDeleted(slot);
+        } else if (lower != null) {
+            hadTombstone = lower.tombstoned;
+            slot = openSlot(ids, row, lower.withStamp(stamp));
+        } else {
+            slot = active.openSlot(ids, row, false, stamp.clock(), stamp.position());
+            counter.recordInsert(ids, row);
+        }
+        if (copy.tombstoned() != hadTombstone) counter.recordTombstoneChange(copy.tombstoned());
+        counter.recordStamp(stamp.clock());
+        mayHoldAttachments |= !copy.attachments().isEmpty();
+        active.copyIn(slot, copy.vector(), copy.fields(), copy.attachments(), copy.tombstoned());
+    }
+
+    void inherit(UsedIds used) {
+        counter.inherit(used);
     }
 
     /** Finds the contents of a row. Returns null if the row does not exist or has a tombstone. */

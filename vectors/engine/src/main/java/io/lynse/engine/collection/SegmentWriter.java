@@ -4,15 +4,20 @@ import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.MemtableFlush;
 import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowDocument;
+import io.lynse.engine.row.RowKey;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowId;
 import io.lynse.model.attachment.AttachmentBatch;
 
+import org.apache.lucene.index.Term;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Writes the rows of one collection to Lucene and opens the resulting segments. Handles one flush
@@ -65,6 +70,25 @@ final class SegmentWriter {
     void changeThrough(RowTable rows, RowChangePlan plan, long clock) throws IOException {
         rows.changeThrough(plan, clock, thresholds.bytes(), sink(rows));
         reopen(rows);
+    }
+
+    /**
+     * Applies a copy that may remove rows. Requires the lock, and all earlier rows must be flushed.
+     *
+     * @param direct whether the existing rows bypass the memtable, as in {@link #writeThrough}
+     */
+    void copyAfterFlush(RowTable rows, CopiedRows copies, boolean direct) throws IOException {
+        List<RowId> removed = rows.removeAbsent(copies);
+        if (!removed.isEmpty()) {
+            files.writer()
+                    .deleteDocuments(
+                            removed.stream()
+                                    .map(id -> RowDocument.term(RowKey.of(id)))
+                                    .toArray(Term[]::new));
+        }
+        if (direct) rows.copyThrough(copies, thresholds.bytes(), sink(rows));
+        if (direct || !removed.isEmpty()) reopen(rows);
+        if (!direct) rows.copy(copies);
     }
 
     private RowTable.Sink sink(RowTable rows) {

@@ -16,6 +16,7 @@ import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
@@ -23,43 +24,67 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Selects the first live rows of a view in id order. Not thread-safe.
+ * Selects the first rows of a view in id order. Not thread-safe.
  *
  * <p>The id terms of a segment are sorted, so a page costs one seek in each segment, plus the rows
  * that compete for the page. Memtables are scanned.
  */
-final class IdOrder {
-
+public final class IdOrder {
     /** The place of a row in a view. */
-    record Location(int part, int row) {}
+    public record Location(int part, int row) {}
+
+    /**
+     * The rows from which a page is taken, and its limits.
+     *
+     * @param from the smallest {@link RowKey}
+     * @param until the exclusive upper bound, or null if there is none
+     * @param keyBytesMax the limit for the size of all keys. A page can exceed it by having one
+     *     key.
+     */
+    public record Range(
+            BytesRef from,
+            @Nullable BytesRef until,
+            int limit,
+            long keyBytesMax,
+            boolean withTombstones) {
+        static Range of(WholeRowRequest.Scan scan) {
+            BytesRef from = scan.from() == null ? new BytesRef() : RowKey.of(scan.from());
+            return new Range(from, null, scan.limit(), Long.MAX_VALUE, /* withTombstones= */ false);
+        }
+    }
+
+    /**
+     * The selected rows by their {@link RowKey}.
+     *
+     * @param more whether further rows may follow
+     */
+    public record Page(SortedMap<BytesRef, Location> rows, boolean more) {}
 
     private final FilteredRows matching;
-    private final BytesRef from;
-    private final int limit;
+    private final Range range;
     private final RequestMemory memory;
     private final RowPacer pacer = new RowPacer();
-
     private final TreeMap<BytesRef, Location> page = new TreeMap<>();
+    private long keyBytes;
+    // The smallest key that did not fit. A shorter key after it would leave a gap in the page.
+    private @Nullable BytesRef evicted;
 
-    private IdOrder(FilteredRows matching, WholeRowRequest.Scan scan, RequestMemory memory) {
+    private IdOrder(FilteredRows matching, Range range, RequestMemory memory) {
         this.matching = matching;
-        this.from = scan.from() == null ? new BytesRef() : RowKey.of(scan.from());
-        this.limit = scan.limit();
+        this.range = range;
         this.memory = memory;
     }
 
-    /** Returns the selected rows by their {@link RowKey}. */
-    static SortedMap<BytesRef, Location> select(
-            FilteredRows matching, WholeRowRequest.Scan scan, RequestMemory memory)
+    public static Page select(FilteredRows matching, Range range, RequestMemory memory)
             throws IOException {
-        var order = new IdOrder(matching, scan, memory);
+        var order = new IdOrder(matching, range, memory);
         List<ViewPart> parts = matching.view().parts();
-        for (int p = 0; p < parts.size() && scan.limit() > 0; p++) {
+        for (int p = 0; p < parts.size() && range.limit() > 0; p++) {
             if (!(parts.get(p) instanceof SegmentView segment && order.walkTerms(p, segment))) {
                 order.scanRows(p, parts.get(p));
             }
         }
-        return order.page;
+        return new Page(order.page, order.evicted != null || order.page.size() == range.limit());
     }
 
     /**
@@ -74,7 +99,7 @@ final class IdOrder {
         Terms ids = segment.reader().terms(RowDocument.ID);
         if (ids == null || skipsLeft == 0) return true;
         TermsEnum terms = ids.iterator();
-        if (terms.seekCeil(from) == TermsEnum.SeekStatus.END) return true;
+        if (terms.seekCeil(range.from()) == TermsEnum.SeekStatus.END) return true;
         PostingsEnum docs = null;
         for (BytesRef key = terms.term(); key != null && admits(key); key = terms.next()) {
             pacer.visit();
@@ -83,7 +108,7 @@ final class IdOrder {
                 int row = docs.docID();
                 if (selected != null && !selected.get(row)) {
                     if (--skipsLeft == 0) return false;
-                } else if (segment.isLive(row)) {
+                } else if (includes(segment, row)) {
                     offer(key, part, row);
                 }
             }
@@ -100,23 +125,33 @@ final class IdOrder {
         PartRows rows = part.rows();
         while (candidates.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
             int row = candidates.docID();
-            if (!part.isLive(row)) continue;
+            if (!includes(part, row)) continue;
             pacer.visit();
             BytesRef key = rows.key(row);
-            if (key.compareTo(from) >= 0 && admits(key)) offer(key, partIndex, row);
+            if (key.compareTo(range.from()) >= 0 && admits(key)) offer(key, partIndex, row);
         }
     }
 
+    private boolean includes(ViewPart part, int row) {
+        return range.withTombstones() ? part.isStored(row) : part.isLive(row);
+    }
+
     private boolean admits(BytesRef key) {
-        return page.size() < limit || key.compareTo(page.lastKey()) < 0;
+        BytesRef until = evicted != null ? evicted : range.until();
+        if (until != null && key.compareTo(until) >= 0) return false;
+        return page.size() < range.limit() || key.compareTo(page.lastKey()) < 0;
     }
 
     private void offer(BytesRef key, int part, int row) {
         // A scan repeats the rows of an abandoned walk.
         if (page.putIfAbsent(BytesRef.deepCopyOf(key), new Location(part, row)) != null) return;
         memory.countHeap(RowReader.ROW_BYTES + key.length);
-        if (page.size() > limit) {
-            memory.uncountHeap(RowReader.ROW_BYTES + page.pollLastEntry().getKey().length);
+        keyBytes += key.length;
+        while (page.size() > range.limit() || (page.size() > 1 && keyBytes > range.keyBytesMax())) {
+            BytesRef last = page.pollLastEntry().getKey();
+            memory.uncountHeap(RowReader.ROW_BYTES + last.length);
+            keyBytes -= last.length;
+            evicted = last;
         }
     }
 }

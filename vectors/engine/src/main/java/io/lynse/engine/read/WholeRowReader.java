@@ -47,7 +47,10 @@ public final class WholeRowReader {
         switch (request.selection()) {
             case WholeRowRequest.ById(Ids ids) -> reader.addById(matching.view(), ids);
             case WholeRowRequest.Scan scan -> {
-                for (var row : IdOrder.select(matching, scan, memory).entrySet()) {
+                for (var row :
+                        IdOrder.select(matching, IdOrder.Range.of(scan), memory)
+                                .rows()
+                                .entrySet()) {
                     reader.add(
                             RowKey.id(row.getKey()), row.getValue().part(), row.getValue().row());
                 }

@@ -5,7 +5,8 @@ package io.lynse.engine.row;
  *
  * @param rows the number of stored rows, including tombstoned ones
  * @param rowsEver the number of rows ever inserted, including compacted ones
- * @param largestIntId the largest integer id ever stored, or -1 if none
+ * @param largestIntId the largest integer id ever stored or {@linkplain io.lynse.model.copy.UsedIds
+ *     inherited}, or -1 if none
  * @param everHadStringIds whether a string id was ever stored
  * @param largestStamp the largest order stamp clock ever stored, or 0 if none
  */

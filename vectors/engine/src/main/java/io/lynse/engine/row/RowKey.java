@@ -59,6 +59,13 @@ public final class RowKey {
         key.length = INT_BYTES;
     }
 
+    /** Returns the smallest byte string above a key. It need not be a valid key. */
+    public static BytesRef successor(BytesRef key) {
+        var bytes = new byte[key.length + 1];
+        System.arraycopy(key.bytes, key.offset, bytes, 0, key.length);
+        return new BytesRef(bytes);
+    }
+
     public static RowId id(BytesRef key) {
         if (isInt(key)) return RowId.of(intId(key));
         return RowId.of(
