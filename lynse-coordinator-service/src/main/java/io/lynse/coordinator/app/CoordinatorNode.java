@@ -95,6 +95,7 @@ import java.util.UUID;
     CoordinatorHealth.class,
     CoordinatorPeering.class,
     CoordinatorQdrant.class,
+    CoordinatorResharding.class,
     CoordinatorRestores.class,
     CoordinatorStreams.class,
     CoordinatorUploads.class

@@ -178,8 +178,7 @@ public final class Reconciler implements Consumer<ShardGroupId> {
             case CatalogRepair.DropDatabase(String database, long idLimit) ->
                     OutgoingEntry.dropDatabase(database, idLimit);
             case CatalogRepair.Create(var collection) -> create(group, collection);
-            case CatalogRepair.SetAccess _ ->
-                    throw new IllegalStateException("no node reports an access");
+            case CatalogRepair.SetAccess(var id, var access) -> OutgoingEntry.setAccess(id, access);
             case CatalogRepair.Drop(var id) -> OutgoingEntry.drop(id);
             case CatalogRepair.SetIndex(var collection) -> OutgoingEntry.setIndex(collection);
             case CatalogRepair.DefineVectorField(var id, var field) ->
