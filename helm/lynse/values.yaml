@@ -230,7 +230,8 @@ node:
   seeds: 3
   # Number of shard groups. Applies only at the first start.
   groups: 12
-  # Members per shard group, including the primary. Applies only at the first start.
+  # Members per shard group, including the primary. Applies only at the first start, and in a restore. To change it, run
+  # `lynse cluster set-replication-factor`.
   replicationFactor: 3
   # HTTP port.
   port: 3100

@@ -19,6 +19,7 @@ EXCLUDED = [
     # These remove members or force a failover, after which 503 is the correct response to other requests.
     *(f"/cluster/{name}" for name in ("switchover", "force-promote", "remove-replica", "mark-stale", "rebuild", "restore-group")),
     "/cluster/set-min-active-members",
+    "/cluster/set-replication-factor",
     "/cluster/set-retention",
     # These add nodes, so the coordinator would connect to generated addresses.
     *(f"/cluster/{name}" for name in ("add-replica", "add-group", "move", "change-owners")),

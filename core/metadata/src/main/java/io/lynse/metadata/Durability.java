@@ -11,6 +11,9 @@ package io.lynse.metadata;
  */
 public record Durability(boolean synchronous, int minActiveMembers) {
 
+    /** The minimum of a cluster of equal nodes whose groups have replicas. */
+    public static final int REPLICATED_MINIMUM = 2;
+
     public static final Durability DEFAULT = new Durability(true, 1);
 
     /** A write is acknowledged once the primary has it. */

@@ -169,7 +169,7 @@ final class HostRules {
                 });
     }
 
-    private static Decision onTopology(ClusterImage image, Function<Topology, Decision> decide) {
+    static Decision onTopology(ClusterImage image, Function<Topology, Decision> decide) {
         Topology topology = image.topology();
         return topology == null
                 ? conflict(
@@ -178,7 +178,7 @@ final class HostRules {
                 : decide.apply(topology);
     }
 
-    private static Decision conflict(String format, Object... values) {
+    static Decision conflict(String format, Object... values) {
         return Decision.rejected(new LynseError.Conflict(format.formatted(values)));
     }
 }

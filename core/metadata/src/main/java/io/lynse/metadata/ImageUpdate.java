@@ -77,10 +77,12 @@ final class ImageUpdate {
             case MetadataRecord.ReplicasChanged(ShardGroupId group, var replicas) ->
                     change(group, old -> old.withReplicas(replicas));
             case MetadataRecord.MinActiveMembersSet(int minimum) -> {
-                // Increment every group's version, so that a MarkStale proposed under the old
-                // minimum is rejected and must be decided again.
-                groups.replaceAll((_, group) -> group.withReplicas(group.replicas()));
-                durability = new Durability(durability.synchronous(), minimum);
+                setMinimum(minimum);
+                changeTopology(old -> old.withReplication(old.replicationFactor(), false));
+            }
+            case MetadataRecord.ReplicationFactorSet(int factor, int minimum, boolean raises) -> {
+                setMinimum(minimum);
+                changeTopology(old -> old.withReplication(factor, raises));
             }
             case MetadataRecord.HostChanged(HostImage host) ->
                     changeTopology(old -> old.withHost(host));
@@ -179,6 +181,15 @@ final class ImageUpdate {
             if (!names.equals(old.aliases()))
                 editCollections().put(old.name().toString(), old.withAliases(names));
         }
+    }
+
+    /**
+     * Also increments every group's version. A MarkStale or a RetireReplica that was proposed under
+     * the old minimum or replication factor is then rejected, and must be decided again.
+     */
+    private void setMinimum(int minimum) {
+        groups.replaceAll((_, group) -> group.withReplicas(group.replicas()));
+        durability = new Durability(durability.synchronous(), minimum);
     }
 
     private void changeTopology(UnaryOperator<Topology> change) {

@@ -63,6 +63,15 @@ public sealed interface MetadataRecord {
 
     record MinActiveMembersSet(int minActiveMembers) implements MetadataRecord {}
 
+    /**
+     * The replication factor changed. The minimum is in the same record, so that no image has a
+     * minimum above the factor.
+     *
+     * @param raisesMinimum the new {@link Topology#raisesMinimum}
+     */
+    record ReplicationFactorSet(int replicationFactor, int minActiveMembers, boolean raisesMinimum)
+            implements MetadataRecord {}
+
     /** A named vector field was created, or its index changed. */
     record VectorFieldSet(CollectionId collection, VectorField field) implements MetadataRecord {}
 
@@ -148,6 +157,7 @@ public sealed interface MetadataRecord {
                     GroupAdded _,
                     ReplicasChanged _,
                     MinActiveMembersSet _,
+                    ReplicationFactorSet _,
                     HostChanged _,
                     HostForgotten _,
                     ReplicaPlaced _,

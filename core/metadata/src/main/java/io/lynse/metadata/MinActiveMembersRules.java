@@ -1,6 +1,7 @@
 package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
+import io.lynse.model.FormatLevel;
 
 /**
  * Validates a change of {@code min_active_members} in a running cluster. Lowering it is always
@@ -16,9 +17,21 @@ final class MinActiveMembersRules {
     static Decision decide(ClusterImage image, int minimum) {
         Durability current = image.durability();
         if (minimum < 1) return invalid(FIELD + " must be at least 1: " + minimum);
-        if (minimum == current.minActiveMembers()) return Decision.noChange();
-        if (minimum < current.minActiveMembers()) {
+        Topology topology = image.topology();
+        // Setting the current value cancels a pending automatic raise.
+        boolean raisePending = topology != null && topology.raisesMinimum();
+        if (minimum == current.minActiveMembers() && !raisePending) return Decision.noChange();
+        if (minimum <= current.minActiveMembers()) {
             return Decision.accepted(new MetadataRecord.MinActiveMembersSet(minimum));
+        }
+        // After the factor was lowered, the groups still have their surplus members for a while.
+        // Owners of older versions lack this rule, and all owners must decide alike.
+        if (image.formatLevel() >= FormatLevel.RESHARDING
+                && topology != null
+                && minimum > topology.replicationFactor()) {
+            return invalid(
+                    "%s is %d, but the replication factor is %d: first run 'lynse cluster set-replication-factor %d'"
+                            .formatted(FIELD, minimum, topology.replicationFactor(), minimum));
         }
         if (!current.synchronous()) {
             return invalid(

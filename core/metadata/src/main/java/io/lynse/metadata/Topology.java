@@ -16,12 +16,15 @@ import java.util.TreeMap;
  * @param seeds the seed list with which the cluster was formed
  * @param nextSerial the serial of the next member; serials are never reused
  * @param hosts the hosts by name
+ * @param raisesMinimum whether the replication factor was raised from 1, and {@code
+ *     min_active_members} has still to follow
  */
 public record Topology(
         int replicationFactor,
         List<String> seeds,
         long nextSerial,
-        NavigableMap<String, HostImage> hosts) {
+        NavigableMap<String, HostImage> hosts,
+        boolean raisesMinimum) {
 
     /** The maximum number of hosts. It bounds the size of the image. */
     public static final int HOSTS_MAX = 1024;
@@ -60,7 +63,7 @@ public record Topology(
                                 .formatted(other.uri(), host.uri(), host.name()));
             }
         }
-        return new Topology(replicationFactor, seeds, nextSerial, byName);
+        return new Topology(replicationFactor, seeds, nextSerial, byName, false);
     }
 
     /** Returns the host that runs a member. A host's own URI also finds that host. */
@@ -75,19 +78,24 @@ public record Topology(
         return hosts.values().stream().filter(host -> host.has(role)).toList();
     }
 
+    /** Returns this topology with another replication factor and {@link #raisesMinimum}. */
+    public Topology withReplication(int factor, boolean raises) {
+        return new Topology(factor, seeds, nextSerial, hosts, raises);
+    }
+
     Topology withHost(HostImage host) {
         var changed = new TreeMap<>(hosts);
         changed.put(host.name(), host);
-        return new Topology(replicationFactor, seeds, nextSerial, changed);
+        return new Topology(replicationFactor, seeds, nextSerial, changed, raisesMinimum);
     }
 
     Topology withoutHost(String name) {
         var remaining = new TreeMap<>(hosts);
         remaining.remove(name);
-        return new Topology(replicationFactor, seeds, nextSerial, remaining);
+        return new Topology(replicationFactor, seeds, nextSerial, remaining, raisesMinimum);
     }
 
     Topology withNextSerial(long next) {
-        return new Topology(replicationFactor, seeds, next, hosts);
+        return new Topology(replicationFactor, seeds, next, hosts, raisesMinimum);
     }
 }

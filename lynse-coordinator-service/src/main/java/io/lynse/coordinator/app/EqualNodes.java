@@ -5,6 +5,7 @@ import io.lynse.coordinator.admin.MinActiveMembersService;
 import io.lynse.coordinator.admin.SwitchoverService;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.Switchover;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.lease.LeaseElector;
@@ -13,6 +14,7 @@ import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.placement.HostRemovalService;
 import io.lynse.coordinator.placement.PlacementCollector;
 import io.lynse.coordinator.placement.PlacementLoop;
+import io.lynse.coordinator.placement.ReplicationFactorService;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
@@ -64,6 +66,16 @@ public class EqualNodes {
             ShardClients shards) {
         return new HostRemovalController(
                 new HostRemovalService(authority, commands, monitor, shards));
+    }
+
+    @Bean
+    ReplicationFactorController replicationFactorController(
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            HostMonitor monitor,
+            FormatGate gate) {
+        return new ReplicationFactorController(
+                new ReplicationFactorService(authority, commands, monitor, gate));
     }
 
     @Bean

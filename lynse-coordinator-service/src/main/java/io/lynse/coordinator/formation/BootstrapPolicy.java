@@ -230,6 +230,11 @@ final class BootstrapPolicy {
                                     + MetadataAdvice.RECOVER_FROM_SURVIVORS),
                     null);
         }
+        for (var seed : survey.reports().entrySet()) {
+            Optional<String> difference =
+                    SeedConflicts.differentFactor(local, seed.getKey(), seed.getValue());
+            if (difference.isPresent()) return new Refuse(difference.get());
+        }
         if (!survey.failures().isEmpty()) return new KeepWaiting(unreachableSeeds(survey), null);
 
         List<HostImage> hosts = new ArrayList<>(seedHosts(local, survey));

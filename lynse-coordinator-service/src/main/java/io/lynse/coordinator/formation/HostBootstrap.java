@@ -217,6 +217,19 @@ public final class HostBootstrap {
         }
     }
 
+    /** Logs a warning if the cluster's replication factor differs from the host's setting. */
+    public static void warnOfUnusedFactor(int configured, ClusterImage image) {
+        Topology topology = image.topology();
+        if (topology == null || topology.replicationFactor() == configured) return;
+        log.atWarn()
+                .addKeyValue("configured", configured)
+                .addKeyValue("replication_factor", topology.replicationFactor())
+                .log(
+                        "cluster.replication_factor differs from the cluster metadata and is not"
+                            + " used; update the setting, because a restore uses it, or run 'lynse"
+                            + " cluster set-replication-factor'");
+    }
+
     private static boolean isTransient(LynseError error) {
         return error instanceof LynseError.Unavailable
                 || error instanceof LynseError.Overloaded

@@ -67,6 +67,14 @@ final class SeedConflicts {
             return Optional.of(
                     differs("cluster.groups", local.groups(), report.groups(), seed, report));
         }
+        return Optional.empty();
+    }
+
+    /**
+     * Finds another replication factor on a seed. The setting matters only to seeds that form a
+     * cluster. Afterwards, the metadata has the factor.
+     */
+    static Optional<String> differentFactor(LocalHost local, String seed, HostStatus report) {
         if (report.replicationFactor() != local.replicationFactor()) {
             return Optional.of(
                     differs(

@@ -22,6 +22,7 @@ final class TopologyDocument {
         var out = new TreeMap<String, Object>();
         out.put("replication_factor", topology.replicationFactor());
         out.put("seeds", topology.seeds());
+        if (topology.raisesMinimum()) out.put("raises_minimum", true);
         out.put("next_serial", topology.nextSerial());
         out.put("nodes", topology.hosts().values().stream().map(TopologyDocument::of).toList());
         return out;
@@ -54,7 +55,8 @@ final class TopologyDocument {
                 entry.get("nodes").required("expected a list").elements().stream()
                         .map(TopologyDocument::host)
                         .toList();
-        return construct(entry, () -> Topology.of(replicationFactor, seeds, nextSerial, hosts));
+        return construct(entry, () -> Topology.of(replicationFactor, seeds, nextSerial, hosts))
+                .withReplication(replicationFactor, entry.get("raises_minimum").bool(false));
     }
 
     private static HostImage host(ConfigValue entry) {

@@ -96,8 +96,8 @@ public final class HostRemovalPolicy {
                     shortage
                             + "each shard group needs "
                             + replicationFactor
-                            + " (cluster.replication_factor). Add a node first. To continue with"
-                            + " fewer replicas, stop the node and forget it.");
+                            + " (the replication factor). Add a node first, or lower the factor"
+                            + " with 'lynse cluster set-replication-factor'.");
         }
         return Optional.empty();
     }

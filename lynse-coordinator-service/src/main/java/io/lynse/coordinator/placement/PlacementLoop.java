@@ -109,7 +109,7 @@ public final class PlacementLoop implements AutoCloseable {
             case RaiseMinActiveMembers(int members) -> {
                 minimum.change(members, deadline);
                 event.addKeyValue("min_active_members", members)
-                        .log("min_active_members raised because the cluster has grown");
+                        .log("min_active_members raised because every group has replicas");
             }
         }
     }

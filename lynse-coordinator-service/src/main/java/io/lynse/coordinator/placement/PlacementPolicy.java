@@ -4,6 +4,7 @@ import io.lynse.coordinator.placement.PlacementAction.Place;
 import io.lynse.coordinator.placement.PlacementAction.RaiseMinActiveMembers;
 import io.lynse.coordinator.placement.PlacementAction.Retire;
 import io.lynse.coordinator.placement.ProjectedPlacement.Gain;
+import io.lynse.metadata.Durability;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.HostRole;
@@ -40,8 +41,6 @@ public final class PlacementPolicy {
 
     /** The maximum number of members that a host fills at the same time. */
     public static final int FILLS_PER_HOST_MAX = 2;
-
-    private static final int REPLICATED_MIN_ACTIVE_MEMBERS = 2;
 
     /** An optional move must leave the group room to grow on its new host. */
     private static final int BALANCING_SPACE_FACTOR = 2;
@@ -120,7 +119,7 @@ public final class PlacementPolicy {
         if (undecided.stream().noneMatch(this::awaitsReplacement)) balanceMembers();
         if (actions.isEmpty() && fills.isEmpty()) primaries.nextMove().ifPresent(actions::add);
         if (shouldRaiseMinActiveMembers()) {
-            actions.add(new RaiseMinActiveMembers(REPLICATED_MIN_ACTIVE_MEMBERS));
+            actions.add(new RaiseMinActiveMembers(Durability.REPLICATED_MINIMUM));
         }
         return List.copyOf(actions);
     }
@@ -178,7 +177,7 @@ public final class PlacementPolicy {
                                                         group.version())));
     }
 
-    /** An operator can set {@code min_active_members} above the replication factor. */
+    /** Below format level 9, an operator can set the minimum above the replication factor. */
     private int requiredMembers() {
         return Math.max(replicationFactor, view.image().durability().minActiveMembers());
     }
@@ -233,18 +232,25 @@ public final class PlacementPolicy {
         return moves.stream().max(Comparator.comparing(Move::gain));
     }
 
-    /**
-     * Returns whether a cluster that was formed with one data host can now replicate every write.
-     * In a cluster that was formed larger, a minimum of 1 is an operator's choice and is kept.
-     */
     private boolean shouldRaiseMinActiveMembers() {
-        return view.image().durability().minActiveMembers() < REPLICATED_MIN_ACTIVE_MEMBERS
-                && seedsWithData() < REPLICATED_MIN_ACTIVE_MEMBERS
+        return raisesMinimum(view)
                 && view.image().groups().values().stream()
-                        .allMatch(group -> reliableCount(group) >= REPLICATED_MIN_ACTIVE_MEMBERS);
+                        .allMatch(group -> reliableCount(group) >= Durability.REPLICATED_MINIMUM);
     }
 
-    private long seedsWithData() {
+    /**
+     * Returns whether the minimum rises once every group can replicate its writes. It does in a
+     * cluster that was formed with one data host, or whose replication factor was raised from 1.
+     * Otherwise, a minimum of 1 is an operator's choice and is kept.
+     */
+    static boolean raisesMinimum(PlacementView view) {
+        return view.image().durability().minActiveMembers() < Durability.REPLICATED_MINIMUM
+                && view.topology().replicationFactor() >= Durability.REPLICATED_MINIMUM
+                && (view.topology().raisesMinimum()
+                        || seedsWithData(view) < Durability.REPLICATED_MINIMUM);
+    }
+
+    private static long seedsWithData(PlacementView view) {
         List<String> seeds = view.topology().seeds();
         long withoutData =
                 view.hosts().stream()

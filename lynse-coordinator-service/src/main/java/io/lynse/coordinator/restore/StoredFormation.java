@@ -8,6 +8,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.RestoredImage;
+import io.lynse.metadata.Topology;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -142,6 +143,7 @@ public final class StoredFormation implements FirstImageSource {
         if (new BucketReader(objects).restorePlan(plan.cluster()).isEmpty())
             objects.put(plan.key(), plan.encode());
         LossReports.record(objects, BucketLayout.planLosses(plan.cluster()), skipped);
+        warnOfOtherFactor(source.topology(), image.topology());
         source.groups().keySet().forEach(group -> warnOfGaps(group, state, source));
         return image;
     }
@@ -164,6 +166,19 @@ public final class StoredFormation implements FirstImageSource {
             if (objects.list(BucketLayout.imagesPrefix(identity)).isEmpty()
                     && new BucketReader(objects).groups(identity).isEmpty()) return identity;
         }
+    }
+
+    private static void warnOfOtherFactor(@Nullable Topology stored, @Nullable Topology restored) {
+        if (stored == null
+                || restored == null
+                || stored.replicationFactor() == restored.replicationFactor()) return;
+        log.atWarn()
+                .addKeyValue("stored", stored.replicationFactor())
+                .addKeyValue("replication_factor", restored.replicationFactor())
+                .log(
+                        "the restore uses cluster.replication_factor, which differs from the stored"
+                                + " cluster's factor; to change it, run 'lynse cluster"
+                                + " set-replication-factor' after the restore");
     }
 
     private static void warnOfGaps(ShardGroupId group, StoredBackup state, ClusterImage source) {

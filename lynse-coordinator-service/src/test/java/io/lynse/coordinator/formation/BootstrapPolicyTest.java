@@ -74,6 +74,20 @@ class BootstrapPolicyTest {
                             "one",
                             "a:9400"),
                     arguments(
+                            "a wiped seed joins with another replication factor",
+                            decide(
+                                    A,
+                                    A,
+                                    host("b").in("one").replicationFactor(2),
+                                    host("c").in("one").replicationFactor(2)),
+                            "one",
+                            "a:9400"),
+                    arguments(
+                            "a node restarts with another replication factor",
+                            restart(host("d").replicationFactor(1)),
+                            "one",
+                            "d:9400"),
+                    arguments(
                             "a member without a cache never forms",
                             decide(host("a").in("one"), host("a").in("one"), B, C),
                             "one",
@@ -248,6 +262,11 @@ class BootstrapPolicyTest {
                     arguments(
                             "a cluster polls a wiped seed",
                             decide(A, A, B, host("c").polledBy("one")),
+                            "cluster one",
+                            false),
+                    arguments(
+                            "a cluster polls wiped seeds with different replication factors",
+                            decide(A, A, B, host("c").polledBy("one").replicationFactor(2)),
                             "cluster one",
                             false),
                     arguments("no seed responds", decide(D), "a:9400", false),

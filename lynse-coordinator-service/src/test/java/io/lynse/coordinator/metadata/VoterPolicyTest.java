@@ -96,7 +96,7 @@ class VoterPolicyTest {
                 VoterPolicy.decide(
                                 current,
                                 states,
-                                new Topology(3, List.of("a:9400"), 1, registered),
+                                new Topology(3, List.of("a:9400"), 1, registered, false),
                                 unresponsiveFor)
                         .change();
 

@@ -9,6 +9,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
@@ -138,6 +139,13 @@ final class ModelCluster {
 
     ModelCluster drain(String name) {
         return apply(new Command.DrainHost(name, true));
+    }
+
+    ModelCluster factor(int factor) {
+        return apply(new Command.RaiseFormatLevel(FormatLevel.RESHARDING))
+                .apply(
+                        new Command.SetReplicationFactor(
+                                view().topology().replicationFactor(), factor));
     }
 
     /** Promotes a replica for each dead primary, and marks dead replicas stale. */

@@ -142,10 +142,15 @@ class ClusterNode {
 
     @Bean(initMethod = "start")
     MemberReconciler memberReconciler(
-            ReplicaHost host, HostBootstrap.Result bootstrap, MetadataAuthority authority) {
+            ReplicaHost host,
+            HostBootstrap.Result bootstrap,
+            MetadataAuthority authority,
+            ClusterNodeSettings node) {
         return StartupInterrupter.runInterruptibly(
                 () -> {
                     HostBootstrap.register(bootstrap.self(), authority, Deadline.after(UNLIMITED));
+                    HostBootstrap.warnOfUnusedFactor(
+                            node.cluster().replicationFactor(), authority.image());
                     return new MemberReconciler(authority, host);
                 });
     }

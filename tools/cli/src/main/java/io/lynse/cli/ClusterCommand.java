@@ -135,6 +135,27 @@ final class ClusterCommand implements Runnable {
     }
 
     @Command(
+            name = "set-replication-factor",
+            description =
+                    "Shows the effect of another number of members per shard group, and sets it."
+                            + " Requires a cluster of equal nodes.")
+    int setReplicationFactor(
+            @Parameters(paramLabel = "N", description = "from 1 to 9; includes the primary")
+                    int factor,
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "also set a factor that is lower, or that does not fit the"
+                                            + " nodes")
+                    boolean confirmed,
+            @Option(names = "--dry-run", description = "only show the effect") boolean dryRun) {
+        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
+            new ReplicationFactorChange(client, this::print).run(factor, confirmed, dryRun);
+            return 0;
+        }
+    }
+
+    @Command(
             name = "resume-uploads",
             description =
                     "Replaces a shard group's restore point with the primary's data, even if the"

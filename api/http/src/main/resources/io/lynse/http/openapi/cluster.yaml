@@ -187,7 +187,7 @@ Cluster:
     POST /cluster/change-owners: {summary: Replace the metadata owners, body: {owners: [NodeUri]}, params: {owners: [string]}}
 
 Equal nodes:
-  description: Commands that remove a node. A node is named by its cluster.node_id.
+  description: Commands that remove a node or change the replication factor. A node is named by its cluster.node_id.
   requires: /cluster/drain
   routes:
     POST /cluster/drain:
@@ -195,3 +195,12 @@ Equal nodes:
       body: {node: string, cancel: *off}
       params: {node: string, draining: boolean, members: integer}
     POST /cluster/forget: {summary: Remove a node from the cluster, body: {node: string}, params: {node: string, removed_members: any}}
+    POST /cluster/set-replication-factor:
+      summary: Set the number of members per shard group
+      body: {replication_factor: {type: integer, minimum: 1, maximum: 9, example: 3}, confirm: *off, dry_run: *off}
+      params:
+        {changed: boolean, needs_confirmation: boolean, previous: integer, replication_factor: integer,
+         members_added: integer, bytes_copied: integer, members_removed: integer, bytes_freed: integer,
+         fits: boolean, ingest_nodes: integer, groups_without_space: [string],
+         previous_min_active_members: integer, min_active_members: integer, target_min_active_members: integer,
+         node_failures_tolerated: integer, disk_losses_tolerated: integer}

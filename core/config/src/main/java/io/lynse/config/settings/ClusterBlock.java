@@ -96,8 +96,8 @@ public record ClusterBlock(
                         min = 1,
                         max = 9,
                         help =
-                                "Members per group, including the primary. Fixed when the cluster"
-                                        + " forms.")
+                                "Members per group, including the primary. Used only when the"
+                                        + " cluster forms or is restored.")
                 @DefaultValue("3")
                 int replicationFactor) {
 

@@ -81,6 +81,11 @@ public final class ChangeWire {
             }
             case MetadataRecord.MinActiveMembersSet(int minimum) ->
                     out.setMinActiveMembersSet(minimum);
+            case MetadataRecord.ReplicationFactorSet(int factor, int minimum, boolean raises) ->
+                    out.getReplicationFactorSetBuilder()
+                            .setReplicationFactor(factor)
+                            .setMinActiveMembers(minimum)
+                            .setRaisesMinimum(raises);
             case MetadataRecord.LogSettingsSet(var settings, var group, var floorLsn) ->
                     out.mergeFrom(
                                     change(
@@ -195,6 +200,13 @@ public final class ChangeWire {
                                     .toList());
             case MIN_ACTIVE_MEMBERS_SET ->
                     new MetadataRecord.MinActiveMembersSet(message.getMinActiveMembersSet());
+            case REPLICATION_FACTOR_SET -> {
+                var set = message.getReplicationFactorSet();
+                yield new MetadataRecord.ReplicationFactorSet(
+                        set.getReplicationFactor(),
+                        set.getMinActiveMembers(),
+                        set.getRaisesMinimum());
+            }
             case HOST_CHANGED ->
                     new MetadataRecord.HostChanged(HostWire.host(message.getHostChanged()));
             case HOST_FORGOTTEN -> new MetadataRecord.HostForgotten(message.getHostForgotten());

@@ -121,6 +121,10 @@ public final class CommandWire {
                             .setGroup(group.value())
                             .setHost(host)
                             .setVersion(version);
+            case Command.SetReplicationFactor(int expected, int factor) ->
+                    out.getSetReplicationFactorBuilder()
+                            .setExpected(expected)
+                            .setReplicationFactor(factor);
             case Command.RetireReplica(var group, var uri, long version) ->
                     out.getRetireReplicaBuilder()
                             .setGroup(group.value())
@@ -280,6 +284,11 @@ public final class CommandWire {
                 var place = message.getPlaceReplica();
                 yield new Command.PlaceReplica(
                         new ShardGroupId(place.getGroup()), place.getHost(), place.getVersion());
+            }
+            case SET_REPLICATION_FACTOR -> {
+                var set = message.getSetReplicationFactor();
+                yield new Command.SetReplicationFactor(
+                        set.getExpected(), set.getReplicationFactor());
             }
             case RETIRE_REPLICA -> {
                 var retire = message.getRetireReplica();

@@ -81,15 +81,17 @@ public final class HostWire {
                 .setReplicationFactor(topology.replicationFactor())
                 .addAllSeeds(topology.seeds())
                 .setNextSerial(topology.nextSerial())
+                .setRaisesMinimum(topology.raisesMinimum())
                 .addAllHosts(topology.hosts().values().stream().map(HostWire::host).toList())
                 .build();
     }
 
     static Topology topology(MetadataTopology message) {
         return Topology.of(
-                message.getReplicationFactor(),
-                message.getSeedsList(),
-                message.getNextSerial(),
-                message.getHostsList().stream().map(HostWire::host).toList());
+                        message.getReplicationFactor(),
+                        message.getSeedsList(),
+                        message.getNextSerial(),
+                        message.getHostsList().stream().map(HostWire::host).toList())
+                .withReplication(message.getReplicationFactor(), message.getRaisesMinimum());
     }
 }

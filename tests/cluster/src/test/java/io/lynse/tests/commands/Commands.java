@@ -17,15 +17,22 @@ record Commands(Api api) {
 
     /** Asserts that the command succeeds, and returns its standard output. */
     String run(String... arguments) {
-        return run(0, arguments);
+        return run(0, arguments).out();
     }
 
     /** Asserts that the command fails, and returns its standard output. */
     String runAndFail(String... arguments) {
-        return run(1, arguments);
+        return run(1, arguments).out();
     }
 
-    private String run(int expectedExitCode, String... arguments) {
+    /** Asserts that the command fails, and returns its standard error. */
+    String errorOf(String... arguments) {
+        return run(1, arguments).err();
+    }
+
+    private record Output(String out, String err) {}
+
+    private Output run(int expectedExitCode, String... arguments) {
         var out = new StringWriter();
         var err = new StringWriter();
         var all = new ArrayList<>(List.of(arguments));
@@ -37,6 +44,6 @@ record Commands(Api api) {
                         .setErr(new PrintWriter(err, true))
                         .execute(all.toArray(String[]::new));
         assertThat(exitCode).as("%s: %s%s", all, out, err).isEqualTo(expectedExitCode);
-        return out.toString();
+        return new Output(out.toString(), err.toString());
     }
 }

@@ -75,7 +75,7 @@ class ClusterPageE2E {
 
             browser.click("[aria-label='Drain node-1']")
                     .click(CONFIRM)
-                    .waitForText("#outcomes .critical", "cluster.replication_factor");
+                    .waitForText("#outcomes .critical", "set-replication-factor");
 
             browser.click("#groups [aria-label^=Rebuild]")
                     .click(CONFIRM)

@@ -29,7 +29,7 @@ import java.util.TreeSet;
  */
 final class Oracle {
 
-    private final int minActive;
+    private int minActive;
     private final CorruptionChecks corruptionChecks;
     private final World.Counts counts;
     // The last one is the current history.
@@ -56,6 +56,13 @@ final class Oracle {
         this.counts = counts;
         forcedEpochs.add(Epoch.NONE);
         branches.add(new HistoryBranch(Epoch.NONE, List.of()));
+    }
+
+    /**
+     * A higher minimum is ignored, because a primary uses the old one until it receives a probe.
+     */
+    void lowerMinimum(int members) {
+        minActive = Math.min(minActive, members);
     }
 
     private HistoryBranch currentBranch() {

@@ -140,6 +140,11 @@ public final class SimGroup {
                 && !node.disk.isRolledBack();
     }
 
+    /** Lets the group commit with fewer members, after {@code min_active_members} has changed. */
+    public void lowerMinimum(int members) {
+        oracle.lowerMinimum(members);
+    }
+
     public boolean allApplied() {
         return oracle.allApplied(nodes);
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Bugs in the placement of members. They need the simulation of a cluster of equal nodes. */
 final class PlacementBugs {
@@ -38,6 +39,59 @@ final class PlacementBugs {
             }
             return actions;
         }
+    }
+
+    /**
+     * A change of the replication factor does not fence the removals that were decided before it.
+     */
+    static final class RetiredUnderOldFactor extends OnHosts {
+        private final Map<ShardGroupId, Long> versionsBeforeChange = new HashMap<>();
+
+        @Override
+        public Decision decide(ClusterImage image, Command command) {
+            if (command
+                            instanceof
+                            Command.UnderLease(
+                                    var lease,
+                                    Command.RetireReplica(var id, String uri, long version))
+                    && versionsBeforeChange.getOrDefault(id, -1L) == version) {
+                command =
+                        new Command.UnderLease(
+                                lease, new Command.RetireReplica(id, uri, version + 1));
+            }
+            Decision decision = super.decide(image, command);
+            if (factorChangeIn(decision).isPresent()) {
+                image.groups()
+                        .forEach((id, group) -> versionsBeforeChange.put(id, group.version()));
+            }
+            return decision;
+        }
+    }
+
+    /** After the replication factor is raised from 1, writes still need only one member. */
+    static final class MinimumStaysAtOne extends OnHosts {
+        @Override
+        public Decision decide(ClusterImage image, Command command) {
+            Decision decision = super.decide(image, command);
+            return factorChangeIn(decision)
+                    .<Decision>map(
+                            set ->
+                                    new Decision.Accepted(
+                                            List.of(
+                                                    new MetadataRecord.ReplicationFactorSet(
+                                                            set.replicationFactor(),
+                                                            set.minActiveMembers(),
+                                                            false))))
+                    .orElse(decision);
+        }
+    }
+
+    private static Optional<MetadataRecord.ReplicationFactorSet> factorChangeIn(Decision decision) {
+        return decision instanceof Decision.Accepted(var records)
+                        && !records.isEmpty()
+                        && records.getFirst() instanceof MetadataRecord.ReplicationFactorSet set
+                ? Optional.of(set)
+                : Optional.empty();
     }
 
     /** A new member gets the name of its group's last retired member. */

@@ -99,6 +99,8 @@ final class PlantedBugs {
         ALL.put("noFloor", DiskBugs.NoFloor::new);
         ALL.put("removedBeforeInSync", PlacementBugs.RemovedBeforeInSync::new);
         ALL.put("memberNameReused", PlacementBugs.MemberNameReused::new);
+        ALL.put("retiredUnderOldFactor", PlacementBugs.RetiredUnderOldFactor::new);
+        ALL.put("minimumStaysAtOne", PlacementBugs.MinimumStaysAtOne::new);
         ALL.put("expireByOwnFile", RetentionBugs.ExpireByOwnFile::new);
         ALL.put("expireByOwnClock", RetentionBugs.ExpireByOwnClock::new);
         ALL.put("stampByOwnClock", RetentionBugs.StampByOwnClock::new);

@@ -124,6 +124,8 @@ class PlantedBugsTest {
                     arguments("noFloor", 38, "a member on an outdated disk is never the primary"),
                     arguments("removedBeforeInSync", 5, "no move lowers the in-sync count"),
                     arguments("memberNameReused", 1, "no false rollback is detected"),
+                    arguments("retiredUnderOldFactor", 117, "no move lowers the in-sync count"),
+                    arguments("minimumStaysAtOne", 8, "placement converges"),
                     arguments("expireByOwnFile", 1, "no event expires early"),
                     arguments("expireByOwnClock", 1, "no event expires early"),
                     arguments("stampByOwnClock", 1, "no event expires early"),

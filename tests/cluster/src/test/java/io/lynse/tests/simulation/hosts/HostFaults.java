@@ -8,7 +8,7 @@ import io.lynse.tests.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Injects faults that affect whole hosts, and changes the set of hosts. */
+/** Injects faults that affect whole hosts, and changes the hosts and the replication factor. */
 final class HostFaults {
 
     private enum Kind {
@@ -42,12 +42,18 @@ final class HostFaults {
     private static final long DISK_LOSS_INTERVAL_MIN = 5 * World.SECOND;
 
     private static final int LIVE_HOSTS_MAX = 5;
+    private static final int FACTOR_MAX = 4;
+
+    /** Short enough that commands of the previous factor are often still in flight. */
+    private static final long FACTOR_CORRECTION_MAX = 400 * World.MILLI;
+
     private static final String METADATA = "metadata";
 
     private final HostSimulation cluster;
     private final Simulation simulation;
     private final World world;
     private final RandomSource random;
+    private final RandomSource factorRandom;
     private final SimOperator operator;
     private final List<Kind> kinds = new ArrayList<>();
     private long diskLostAt = -DISK_LOSS_INTERVAL_MIN;
@@ -58,6 +64,7 @@ final class HostFaults {
         simulation = cluster.simulation;
         world = simulation.world;
         random = world.randomSource("host faults");
+        factorRandom = world.randomSource("replication factor");
         this.operator = operator;
     }
 
@@ -71,6 +78,7 @@ final class HostFaults {
         }
         if (random.chance(0.4)) simulation.metadata.setUnknownFraction(random.fraction() * 0.2);
         world.schedule(FIRST_FAULT, this::injectPeriodically);
+        if (factorRandom.chance(0.5)) scheduleFactorChange(FIRST_FAULT);
     }
 
     /** Ends all faults. Dead hosts stay dead. */
@@ -164,6 +172,24 @@ final class HostFaults {
                     world.schedule(duration / 4, () -> operator.drain(host, false));
             }
         }
+    }
+
+    private void scheduleFactorChange(long delayMin) {
+        long delayMax = factorRandom.chance(0.4) ? FACTOR_CORRECTION_MAX : DURATION_MAX;
+        world.schedule(delayMin + factorRandom.between(0, delayMax), this::changeFactor);
+    }
+
+    private void changeFactor() {
+        if (stopped) return;
+        scheduleFactorChange(0);
+        int factor = 1 + factorRandom.below(FACTOR_MAX);
+        // Like a disk loss, a factor of 1 may leave only one copy.
+        if (factor == 1) {
+            if (world.now() - diskLostAt < DISK_LOSS_INTERVAL_MIN) return;
+            diskLostAt = world.now();
+        }
+        world.trace(64, () -> "the operator sets the replication factor " + factor);
+        operator.setReplicationFactor(factor);
     }
 
     private boolean tryReserveDiskLoss(SimHost host) {

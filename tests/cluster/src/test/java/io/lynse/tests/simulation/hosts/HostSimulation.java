@@ -3,8 +3,10 @@ package io.lynse.tests.simulation.hosts;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.FormatLevel;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.SimCoordinator;
@@ -41,6 +43,8 @@ public final class HostSimulation {
         int retired;
         int deleted;
         int forgotten;
+        int factorsRaised;
+        int factorsLowered;
         int disksLost;
         int broken; // a subset of disksLost
     }
@@ -66,7 +70,10 @@ public final class HostSimulation {
                         world,
                         bug,
                         ClusterImage.initial(
-                                "simulated", 8, groups, replicationFactor, addresses, seeds),
+                                        "simulated", 8, groups, replicationFactor, addresses, seeds)
+                                .apply(
+                                        new MetadataRecord.FormatLevelRaised(
+                                                FormatLevel.RESHARDING)),
                         CLIENTS);
         checks = new PlacementChecks(this);
         simulation.metadata.audit(checks::onCommand);

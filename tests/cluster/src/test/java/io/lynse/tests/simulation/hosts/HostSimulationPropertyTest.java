@@ -41,6 +41,8 @@ class HostSimulationPropertyTest {
         if (SEEDS < 10) return; // too few seeds for a meaningful total
         assertThat(totals.get("acknowledged writes")).isGreaterThan(20L * SEEDS);
         assertThat(totals.get("members deleted")).isGreaterThan(SEEDS / 2);
+        assertThat(totals.get("factors raised")).isPositive();
+        assertThat(totals.get("factors lowered")).isPositive();
     }
 
     @Test
@@ -64,6 +66,8 @@ class HostSimulationPropertyTest {
             count("members retired", run.statistics.retired);
             count("members deleted", run.statistics.deleted);
             count("hosts forgotten", run.statistics.forgotten);
+            count("factors raised", run.statistics.factorsRaised);
+            count("factors lowered", run.statistics.factorsLowered);
             count("members broken", run.statistics.broken);
             count("disks lost", run.statistics.disksLost);
             count("forced promotions", run.simulation.world.counts.forcedPromotions);

@@ -2,6 +2,7 @@ package io.lynse.tests.simulation.hosts;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
+import io.lynse.metadata.Durability;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -29,6 +30,12 @@ final class PlacementChecks {
     /** Checks a command that has just changed the metadata. */
     void onCommand(Command command, ClusterImage before) {
         ClusterImage after = simulation.metadata.image();
+        int minimum = after.durability().minActiveMembers();
+        if (minimum > cluster.replicationFactor()) {
+            throw new Violation(
+                    "min_active_members never exceeds the replication factor",
+                    minimum + " after " + command);
+        }
         switch (command) {
             case Command.UnderLease(_, var inner) -> onCommand(inner, before);
             case Command.PlaceReplica place -> {
@@ -46,6 +53,11 @@ final class PlacementChecks {
             }
             case Command.SwitchOver move ->
                     checkInSyncCount(before.group(move.group()), after, Integer.MAX_VALUE);
+            case Command.SetReplicationFactor(int previous, int factor) -> {
+                if (factor > previous) cluster.statistics.factorsRaised++;
+                else cluster.statistics.factorsLowered++;
+                simulation.groups.forEach(group -> group.lowerMinimum(minimum));
+            }
             case Command.ForgetHost _ -> cluster.statistics.forgotten++;
             default -> {}
         }
@@ -110,6 +122,10 @@ final class PlacementChecks {
                     return Optional.of(member + " is lost");
             }
         }
+        // The operator never sets the minimum.
+        int minimum = image.durability().minActiveMembers();
+        if (minimum != Math.min(Durability.REPLICATED_MINIMUM, cluster.replicationFactor()))
+            return Optional.of("min_active_members is " + minimum);
         Map<String, HostImage> hosts = HostSimulation.topology(image).hosts();
         if (hosts.size() != cluster.liveHosts().size())
             return Optional.of("the hosts are " + hosts.keySet());

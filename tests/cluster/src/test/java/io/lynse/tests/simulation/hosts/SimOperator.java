@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation.hosts;
 
+import io.lynse.coordinator.placement.FactorChange;
 import io.lynse.coordinator.placement.HostRemovalPolicy;
 import io.lynse.coordinator.placement.MetadataVoters;
 import io.lynse.coordinator.placement.PlacedMember;
@@ -24,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An operator who drains and forgets hosts, as far as {@link HostRemovalPolicy} allows, and forces
- * a promotion if a lost disk blocks a group.
+ * An operator who drains and forgets hosts and changes the replication factor, as far as the
+ * policies allow, and forces a promotion if a lost disk blocks a group.
  */
 final class SimOperator {
 
@@ -60,6 +61,17 @@ final class SimOperator {
                                 leader.propose(new Command.DrainHost(host.name, draining));
                             }
                         });
+    }
+
+    /** Confirms another factor. Does nothing if there is no leader or the policy rejects it. */
+    void setReplicationFactor(int factor) {
+        SimPlacementLoop leader = cluster.leader().orElse(null);
+        if (leader == null) return;
+        PlacementView view = leader.view();
+        if (FactorChange.obstacle(view, factor).isEmpty()) {
+            leader.propose(
+                    new Command.SetReplicationFactor(view.topology().replicationFactor(), factor));
+        }
     }
 
     /**
