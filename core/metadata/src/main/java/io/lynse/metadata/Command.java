@@ -155,6 +155,14 @@ public sealed interface Command {
     record SetMinActiveMembers(int minActiveMembers) implements Command {}
 
     /**
+     * Sets the number of members per group in a cluster of equal nodes.
+     *
+     * @param expected the factor on which the decision was based; the command is rejected if the
+     *     cluster has another one, so that a delayed raise never lowers the factor
+     */
+    record SetReplicationFactor(int expected, int replicationFactor) implements Command {}
+
+    /**
      * Adds a host, or updates its roles, zone or node id. A known host keeps its {@code draining}
      * flag. A new node id at the same name and address means that the disk was wiped.
      */

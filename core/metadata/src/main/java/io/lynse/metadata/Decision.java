@@ -98,6 +98,7 @@ public sealed interface Decision {
                     Command.RemoveReplica _,
                     Command.MoveMember _,
                     Command.SetMinActiveMembers _,
+                    Command.SetReplicationFactor _,
                     Command.SetLogSettings _,
                     Command.DrainHost _,
                     Command.ForgetHost _,
@@ -191,6 +192,7 @@ public sealed interface Decision {
                     HostRules.unlessPlaced(image, () -> AddressChangeRules.decide(image, move));
             case Command.SetMinActiveMembers(int minimum) ->
                     MinActiveMembersRules.decide(image, minimum);
+            case Command.SetReplicationFactor set -> ReplicationFactorRules.decide(image, set);
             case Command.SetLogSettings set -> setLogSettings(image, set);
             case Command.RegisterHost(HostImage host) -> HostRules.register(image, host);
             case Command.DrainHost(String name, boolean draining) ->
