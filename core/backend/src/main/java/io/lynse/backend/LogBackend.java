@@ -33,6 +33,11 @@ public interface LogBackend {
                 && error.message().contains("min_active_members");
     }
 
+    /** Returns whether every node that can receive a retry or a continuation supports rotations. */
+    default boolean allNodesRotate() {
+        return false;
+    }
+
     /** Returns the writer of deletions. */
     default DeletionTarget deletionTarget() {
         throw new UnsupportedOperationException("this backend cannot delete events");

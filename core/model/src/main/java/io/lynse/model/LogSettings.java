@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param acceptedClockMillis a Unix time that an operator has accepted as correct, or that the
  *     retention clock of the only coordinator has reached; 0 if there is none
  * @param rules the limits of individual streams, most specific first. Only commands change them.
+ * @param slicedFromMillis the event time, in Unix time, from which entries with content ids are
+ *     routed by time slices; 0 if none are. Once set, it never changes.
  */
 public record LogSettings(
         Duration retention,
@@ -30,7 +32,8 @@ public record LogSettings(
         List<Duration> overridden,
         int coordinatorCount,
         long acceptedClockMillis,
-        List<RetentionRule> rules) {
+        List<RetentionRule> rules,
+        long slicedFromMillis) {
 
     /** What chose the retention. */
     public enum Origin {
@@ -99,7 +102,8 @@ public record LogSettings(
                 overridden,
                 coordinatorCount,
                 acceptedClockMillis,
-                List.of());
+                List.of(),
+                0);
     }
 
     public static LogSettings of(Duration retention, int partitionCount) {
@@ -115,7 +119,8 @@ public record LogSettings(
                 List.of(),
                 coordinatorCount,
                 acceptedClockMillis,
-                rules);
+                rules,
+                slicedFromMillis);
     }
 
     /** Returns the settings with a retention that the given values of the files cannot replace. */
@@ -127,7 +132,8 @@ public record LogSettings(
                 nextOverridden,
                 coordinatorCount,
                 acceptedClockMillis,
-                rules);
+                rules,
+                slicedFromMillis);
     }
 
     /** Returns the settings of a restored deployment, which may have fewer coordinators. */
@@ -139,7 +145,8 @@ public record LogSettings(
                 overridden,
                 0,
                 acceptedClockMillis,
-                rules);
+                rules,
+                slicedFromMillis);
     }
 
     /** Returns the settings in which the pattern has the given rule, or no rule if it is null. */
@@ -154,7 +161,8 @@ public record LogSettings(
                 overridden,
                 coordinatorCount,
                 acceptedClockMillis,
-                next);
+                next,
+                slicedFromMillis);
     }
 
     /** Returns the rule that has exactly this pattern. */
@@ -191,11 +199,37 @@ public record LogSettings(
 
     public LogSettings withCoordinatorCount(int next) {
         return new LogSettings(
-                retention, partitionCount, origin, overridden, next, acceptedClockMillis, rules);
+                retention,
+                partitionCount,
+                origin,
+                overridden,
+                next,
+                acceptedClockMillis,
+                rules,
+                slicedFromMillis);
     }
 
     public LogSettings withAcceptedClock(long nextMillis) {
         return new LogSettings(
-                retention, partitionCount, origin, overridden, coordinatorCount, nextMillis, rules);
+                retention,
+                partitionCount,
+                origin,
+                overridden,
+                coordinatorCount,
+                nextMillis,
+                rules,
+                slicedFromMillis);
+    }
+
+    public LogSettings withSlicedFrom(long nextMillis) {
+        return new LogSettings(
+                retention,
+                partitionCount,
+                origin,
+                overridden,
+                coordinatorCount,
+                acceptedClockMillis,
+                rules,
+                nextMillis);
     }
 }

@@ -20,6 +20,7 @@ public final class LogSettingsWire {
                         settings.overridden().stream().map(Duration::toMillis).toList())
                 .setCoordinatorCount(settings.coordinatorCount())
                 .setAcceptedClockMillis(settings.acceptedClockMillis())
+                .setSlicedFromMillis(settings.slicedFromMillis())
                 .addAllRules(settings.rules().stream().map(LogSettingsWire::message).toList())
                 .build();
     }
@@ -40,7 +41,8 @@ public final class LogSettingsWire {
                 message.getOverriddenMillisList().stream().map(Duration::ofMillis).toList(),
                 message.getCoordinatorCount(),
                 message.getAcceptedClockMillis(),
-                message.getRulesList().stream().map(LogSettingsWire::rule).toList());
+                message.getRulesList().stream().map(LogSettingsWire::rule).toList(),
+                message.getSlicedFromMillis());
     }
 
     private static RetentionRule rule(RecordedLogSettings.Rule message) {

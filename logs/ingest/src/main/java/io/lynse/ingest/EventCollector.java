@@ -15,6 +15,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Routes and encodes events, and counts their outcomes. A subclass decides when the events are
@@ -38,12 +40,14 @@ public abstract class EventCollector {
     private final LogBackend backend;
     private final ActiveLogSettings settings;
     private final int partitionCount;
+    private final GroupOffset contentIdOffset;
     private final IngestMeters meters;
     private final RequestMemory memory;
     private final LineParser parser;
     private final LogEvent event = new LogEvent();
     private final List<PartBuilder> shards = new ArrayList<>();
     private IdKind idKind = IdKind.GIVEN;
+    private GroupOffset offset = GroupOffset.ROTATABLE;
     private long encodedBytes;
     private int chargedFields;
     private int accepted;
@@ -63,7 +67,13 @@ public abstract class EventCollector {
         this.settings = settings;
         this.meters = meters;
         this.memory = memory;
-        partitionCount = settings.current().partitionCount();
+        LogSettings current = settings.current();
+        partitionCount = current.partitionCount();
+        contentIdOffset =
+                current.slicedFromMillis() == 0
+                        ? GroupOffset.NONE
+                        : new GroupOffset.TimeSlices(
+                                TimeUnit.MILLISECONDS.toNanos(current.slicedFromMillis()));
         parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, zone);
         int shardCount = backend.shards().size();
         if (shardCount == 0) {
@@ -92,6 +102,15 @@ public abstract class EventCollector {
     /** Sets the kind of all ids that are added. The default is {@link IdKind#GIVEN}. */
     public void setIdKind(IdKind idKind) {
         this.idKind = idKind;
+    }
+
+    /** Sets the offset of the events without an id. It must be set before the first event. */
+    public void setOffset(GroupOffset offset) {
+        this.offset = offset;
+    }
+
+    protected GroupOffset offset() {
+        return offset;
     }
 
     /** Starts an event with the given raw line. The caller sets its fields, and then adds it. */
@@ -126,8 +145,7 @@ public abstract class EventCollector {
         setBuiltIn(LogEvent.SOURCE, origin.source(), DEFAULT_SOURCE);
         setBuiltIn(LogEvent.SOURCE_TYPE, origin.sourceType(), DEFAULT_SOURCE_TYPE);
 
-        int shard = HostPartition.of(event, partitionCount) % shards.size();
-        PartBuilder parts = shards.get(shard);
+        PartBuilder parts = shards.get(shardOfEvent(timeNanos != EpochTimes.NONE, id != null));
         long bytesBefore = parts.totalBytes();
         PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
         long addedBytes = parts.totalBytes() - bytesBefore;
@@ -139,6 +157,15 @@ public abstract class EventCollector {
         accepted++;
         afterEvent(addedBytes);
         return batch;
+    }
+
+    private int shardOfEvent(boolean ownTime, boolean hasId) {
+        // A content id includes the time. A given id can return with another time.
+        GroupOffset rule =
+                !hasId ? offset : idKind == IdKind.CONTENT ? contentIdOffset : GroupOffset.NONE;
+        return Math.floorMod(
+                HostPartition.of(event, partitionCount) + rule.of(event.timeNanos(), ownTime),
+                shards.size());
     }
 
     /** Is called after each event, with its encoded size. The size of a refused event is 0. */

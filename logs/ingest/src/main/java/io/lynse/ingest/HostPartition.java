@@ -2,7 +2,7 @@ package io.lynse.ingest;
 
 import io.lynse.events.model.LogEvent;
 
-/** The shard function of log events: the 32-bit FNV-1a hash of the host. */
+/** Selects the home group of a log event by the 32-bit FNV-1a hash of its host. */
 final class HostPartition {
     private static final int OFFSET_BASIS = 0x811C9DC5;
     private static final int PRIME = 16_777_619;

@@ -23,11 +23,7 @@ public record IngestMeters(
                         protocol,
                         "events.without.timestamp",
                         "stored events that were given the receive time"),
-                counter(
-                        registry,
-                        protocol,
-                        "events.without.host",
-                        "stored events without a host, which all go to one shard group"));
+                counter(registry, protocol, "events.without.host", "stored events without a host"));
     }
 
     private static Counter counter(

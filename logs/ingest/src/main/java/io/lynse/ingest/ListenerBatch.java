@@ -31,6 +31,9 @@ public final class ListenerBatch extends EventCollector {
             LogBackend backend, ActiveLogSettings settings, IngestMeters meters, ZoneId zone) {
         super(backend, settings, meters, RequestMemory.unbounded(), zone);
         this.settings = settings;
+        // A sender's messages form one sequence, so equal times must keep their order across
+        // batches.
+        setOffset(new GroupOffset.TimeSlices(Long.MIN_VALUE));
     }
 
     /**

@@ -26,6 +26,8 @@ final class LogSettingsDocument {
                 settings.overridden().stream().map(Duration::toMillis).toList());
         out.put("coordinator_count", settings.coordinatorCount());
         out.put("accepted_clock_millis", settings.acceptedClockMillis());
+        if (settings.slicedFromMillis() != 0)
+            out.put("sliced_from_millis", settings.slicedFromMillis());
         if (!settings.rules().isEmpty())
             out.put("rules", settings.rules().stream().map(LogSettingsDocument::of).toList());
         return out;
@@ -51,7 +53,8 @@ final class LogSettingsDocument {
                         .toList(),
                 entry.get("coordinator_count").integer(0),
                 entry.get("accepted_clock_millis").integer(0L),
-                entry.get("rules").elements().stream().map(LogSettingsDocument::rule).toList());
+                entry.get("rules").elements().stream().map(LogSettingsDocument::rule).toList(),
+                entry.get("sliced_from_millis").integer(0L));
     }
 
     private static RetentionRule rule(ConfigValue entry) {

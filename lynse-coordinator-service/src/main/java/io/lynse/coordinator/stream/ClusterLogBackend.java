@@ -15,6 +15,7 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.Rotation;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
@@ -137,29 +138,9 @@ public final class ClusterLogBackend
     @Override
     public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         List<ShardGroupId> ids = groupIds();
-        Map<ShardGroupId, List<IngestPart>> partsByGroup =
-                ingest.parts().stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        part -> ids.get(part.shard()),
-                                        LinkedHashMap::new,
-                                        Collectors.toList()));
-        gate.requireForEntries(FormatLevel.STREAMS, partsByGroup.keySet(), deadline);
-        boolean sendsIds =
-                ingest.parts().stream()
-                        .filter(IngestPart::hasIds)
-                        .map(part -> part.idKind().formatLevel())
-                        .distinct()
-                        .allMatch(level -> gate.allowsEntries(level, partsByGroup.keySet()));
-        var entries =
-                new IngestEntries(
-                        ingest,
-                        // With another group count, a write id stands for other events.
-                        RequestDigest.ofPart(ingest.digest(), new int[] {ids.size()}),
-                        ingest.blockBytesMax(
-                                blockBytesMax, authority.image().logSettings(), ids.size()),
-                        sendsIds);
-        entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
+        RoutedIngest routed = routeAndClaim(ingest, ids, deadline);
+        Map<ShardGroupId, List<IngestPart>> partsByGroup = routed.partsByGroup();
+        IngestEntries entries = routed.entries();
         // Without a key, a retry through another node would repeat the parts of the working groups.
         if (!ingest.hasClientKey() && !ingest.partial() && partsByGroup.size() > 1) {
             groups.allOrThrow(
@@ -190,6 +171,69 @@ public final class ClusterLogBackend
                 entries.report().failRemaining(targets.get(i).getValue(), error);
         }
         return entries.report();
+    }
+
+    private record RoutedIngest(
+            Map<ShardGroupId, List<IngestPart>> partsByGroup, IngestEntries entries) {}
+
+    /**
+     * A request with a client's key rotates only if all nodes do, so its attempts can disagree
+     * during an upgrade. The claim covers the rotation, and every attempt follows the first claim.
+     */
+    private RoutedIngest routeAndClaim(Ingest ingest, List<ShardGroupId> ids, Deadline deadline) {
+        int rotation = Rotation.of(ingest, ids.size());
+        if (rotation == 0 || !ingest.hasClientKey())
+            return routeAndClaim(ingest, ids, rotation, deadline);
+        boolean rotates = allNodesRotate();
+        try {
+            return routeAndClaim(ingest, ids, rotates ? rotation : 0, deadline);
+        } catch (LynseException failed) {
+            if (!(failed.error() instanceof LynseError.KeyReused)) throw failed;
+            return routeAndClaim(ingest, ids, rotates ? 0 : rotation, deadline);
+        }
+    }
+
+    private RoutedIngest routeAndClaim(
+            Ingest ingest, List<ShardGroupId> ids, int rotation, Deadline deadline) {
+        Map<ShardGroupId, List<IngestPart>> partsByGroup =
+                ingest.parts().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        part -> ids.get((part.shard() + rotation) % ids.size()),
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
+        gate.requireForEntries(FormatLevel.STREAMS, partsByGroup.keySet(), deadline);
+        boolean sendsIds =
+                ingest.parts().stream()
+                        .filter(IngestPart::hasIds)
+                        .map(part -> part.idKind().formatLevel())
+                        .distinct()
+                        .allMatch(level -> gate.allowsEntries(level, partsByGroup.keySet()));
+        // With another group count or rotation, a write id stands for other events.
+        int[] layout = rotation == 0 ? new int[] {ids.size()} : new int[] {ids.size(), rotation};
+        var entries =
+                new IngestEntries(
+                        ingest,
+                        RequestDigest.ofPart(ingest.digest(), layout),
+                        ingest.blockBytesMax(
+                                blockBytesMax, authority.image().logSettings(), ids.size()),
+                        sendsIds);
+        entries.report().setRotation(rotation);
+        entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
+        return new RoutedIngest(partsByGroup, entries);
+    }
+
+    /**
+     * A rotation stores no new form, so it records no format level and prevents no rollback. The
+     * members count too, because an equal node that is down is not among the coordinators.
+     */
+    @Override
+    public boolean allNodesRotate() {
+        ClusterImage image = authority.image();
+        return image.coordinators().values().stream()
+                        .allMatch(each -> each.formatLevel() >= FormatLevel.RESHARDING)
+                && image.groups().keySet().stream()
+                        .noneMatch(group -> gate.hasOutdatedMember(FormatLevel.RESHARDING, group));
     }
 
     private ShardGroupId awaitWritable(ShardGroupId group, Deadline deadline) {
@@ -255,6 +299,11 @@ public final class ClusterLogBackend
      */
     void requireRuleSupport(Deadline deadline) {
         gate.requireEverywhere(FormatLevel.LOG_LIFECYCLE, deadline);
+    }
+
+    /** Records the format level, because an older coordinator would ignore the time slices. */
+    void requireSliceSupport(Deadline deadline) {
+        gate.requireEverywhere(FormatLevel.RESHARDING, deadline);
     }
 
     @Override

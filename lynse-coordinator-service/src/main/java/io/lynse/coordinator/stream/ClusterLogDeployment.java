@@ -169,11 +169,31 @@ public final class ClusterLogDeployment implements LogDeployment {
                 && nextRecord.passed();
     }
 
+    /** The slices prevent a rollback, so they wait until the first push has recorded its level. */
     @Override
-    public void record(LogSettings settings, Deadline deadline) {
-        if (!settings.rules().isEmpty()) backend.requireRuleSupport(deadline);
+    public boolean isReadyForSlices() {
+        ClusterImage image = authority.image();
+        return image.formatLevel() >= FormatLevel.LOKI
+                && backend.allNodesRotate()
+                && image.groups().values().stream()
+                        .flatMap(group -> group.members().stream())
+                        .allMatch(member -> health.formatLevel(member.uri()).isPresent());
+    }
+
+    @Override
+    public void record(LogSettings requested, Deadline deadline) {
+        if (!requested.rules().isEmpty()) backend.requireRuleSupport(deadline);
+        if (requested.slicedFromMillis() != 0
+                && authority.image().formatLevel() < FormatLevel.RESHARDING)
+            backend.requireSliceSupport(deadline);
         ClusterImage image = authority.confirmedImage(deadline);
         requireUpgraded(image);
+        // The request may be based on an older image, and must not move the start of the slices.
+        LogSettings before = image.logSettings();
+        LogSettings settings =
+                before == null || before.slicedFromMillis() == 0
+                        ? requested
+                        : requested.withSlicedFrom(before.slicedFromMillis());
         ClusterImage after =
                 new LeaderCommands(authority, leadership)
                         .propose(Command.SetLogSettings.of(settings, image), deadline)

@@ -11,6 +11,7 @@ import io.lynse.ingest.BodyScanner;
 import io.lynse.ingest.EventItems;
 import io.lynse.ingest.EventItems.Form;
 import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.GroupOffset;
 import io.lynse.ingest.IngestProtocol;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -50,6 +51,8 @@ final class IngestController {
         EventOrigin origin = RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
         boolean verbatim = new QueryParameters(http.getQueryString()).flag("verbatim", false);
         IngestRequest request = service.begin(http, IngestProtocol.JSON);
+        // A copy of a stream keeps the order of equal times across its requests.
+        if (verbatim) request.setOffset(GroupOffset.NONE);
         try {
             readItems(
                     request.scanText(),

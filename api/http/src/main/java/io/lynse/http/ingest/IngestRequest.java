@@ -3,9 +3,11 @@ package io.lynse.http.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.extract.EpochTimes;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.Rotation;
 import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
@@ -15,6 +17,7 @@ import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.ingest.BodyScanner;
 import io.lynse.ingest.EventCollector;
 import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.GroupOffset;
 import io.lynse.ingest.IngestLimits;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.RetryKeys;
@@ -44,6 +47,7 @@ public final class IngestRequest extends EventCollector {
 
     private final HttpServletRequest http;
     private final HttpServletResponse response;
+    private final LogBackend backend;
     private final ActiveLogSettings settings;
     private final RetryKeys retryKeys;
     private final Deadline deadline;
@@ -51,6 +55,7 @@ public final class IngestRequest extends EventCollector {
     private final IngestBody body;
     private final ParsePacer pacer;
     private long decompressedBytes;
+    private @Nullable LineEvents lines;
 
     IngestRequest(
             HttpServletRequest http,
@@ -64,6 +69,7 @@ public final class IngestRequest extends EventCollector {
         super(backend, settings, meters, BodyFilter.memory(http), IngestOptions.zone(http));
         this.http = http;
         this.response = response;
+        this.backend = backend;
         this.settings = settings;
         this.retryKeys = retryKeys;
         this.deadline = deadline;
@@ -122,7 +128,8 @@ public final class IngestRequest extends EventCollector {
 
     /** Adds the events of a body that consists of lines. */
     public void addLines(EventOrigin origin) throws IOException {
-        new LineEvents(this, origin, http).read(scanText(), response);
+        lines = new LineEvents(this, origin, http);
+        lines.read(scanText(), response);
     }
 
     /** Is like {@link #addLines}, but a line of a JSON body can have several records. */
@@ -130,7 +137,8 @@ public final class IngestRequest extends EventCollector {
         InputStream text = BodyDecoder.toUtf8(body, http.getContentType());
         if (BodyDecoder.mediaType(http.getContentType()).equals("application/json"))
             text = new RecordLines(text);
-        new LineEvents(this, origin, http).read(new BodyScanner(text, memory()), response);
+        lines = new LineEvents(this, origin, http);
+        lines.read(new BodyScanner(text, memory()), response);
     }
 
     /**
@@ -181,17 +189,38 @@ public final class IngestRequest extends EventCollector {
                                         settings.arrivalMillis(),
                                         key,
                                         body.finishDigest(),
-                                        false),
+                                        false,
+                                        isRotatable()),
                                 deadline)
                         : storeWithoutKey(parts, partial);
         countOutcomes(parts, report);
+        if (lines != null) passOffsets(lines, parts, report.rotation());
         response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp());
         return report;
     }
 
+    private boolean isRotatable() {
+        return offset() instanceof GroupOffset.Rotatable;
+    }
+
+    /** Adds the offsets of the log's next request to the line context. */
+    private void passOffsets(LineEvents lines, List<IngestPart> parts, int rotation) {
+        GroupOffset.Continued used =
+                offset() instanceof GroupOffset.Continued continued
+                        ? continued
+                        : new GroupOffset.Continued(EpochTimes.NONE, rotation, rotation);
+        GroupOffset.Continued next =
+                used.next(lines.endNanos(), Rotation.isSkewed(parts, shardCount()), shardCount());
+        // An older node rejects a context with offsets.
+        if ((next.last() != 0 || next.others() != 0) && backend.allNodesRotate())
+            lines.addToContext(next, response);
+    }
+
     private IngestReport storeWithoutKey(List<IngestPart> parts, boolean partial) {
-        // With another number of groups, a write id would stand for other events.
+        // With another number of groups or another split, a write id would stand for other events.
         long fingerprint = body.fingerprint() + shardCount();
+        for (IngestPart part : parts)
+            fingerprint = 31 * (31 * fingerprint + part.shard()) + part.events();
         IdempotencyKey earlier = retryKeys.take(fingerprint, System.nanoTime());
         IdempotencyKey generated =
                 earlier != null ? earlier : new IdempotencyKey(UUID.randomUUID().toString());
@@ -199,7 +228,13 @@ public final class IngestRequest extends EventCollector {
         try {
             IngestReport report =
                     store(
-                            new Ingest(parts, settings.arrivalMillis(), generated, 0, partial),
+                            new Ingest(
+                                    parts,
+                                    settings.arrivalMillis(),
+                                    generated,
+                                    0,
+                                    partial,
+                                    isRotatable()),
                             deadline);
             LynseError failure = report.failure();
             storedInPart =

@@ -9,6 +9,7 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.ingest.BodyScanner;
 import io.lynse.ingest.EventOrigin;
+import io.lynse.ingest.GroupOffset;
 import io.lynse.ingest.IngestLimits;
 import io.lynse.ingest.JoinedLines;
 import io.lynse.ingest.TextSlice;
@@ -22,6 +23,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Turns the lines of a body into events. A continuation line takes the time of its first line. It
@@ -29,14 +32,16 @@ import java.util.Base64;
  * their order only within one group.
  *
  * <p>The response returns that time and host as a context, which the sender passes with the next
- * part of the same log. The server keeps no state, so any node can receive that part or its retry.
- * Not thread-safe.
+ * part of the same log. The context also has the {@link GroupOffset} of that part, unless it is 0.
+ * The server keeps no state, so any node can receive that part or its retry. Not thread-safe.
  */
 final class LineEvents {
     static final String CONTEXT_HEADER = "X-Lynse-Line-Context";
 
     /** A longer host is left out of the context, which must fit in a header. */
     private static final int CONTEXT_HOST_BYTES_MAX = 1024;
+
+    private static final Pattern OFFSETS = Pattern.compile("~(\\d{1,5})\\.(\\d{1,5})$");
 
     private final IngestRequest request;
     private final EventOrigin origin;
@@ -125,7 +130,27 @@ final class LineEvents {
         return classifier.state() + "." + Base64.getUrlEncoder().encodeToString(passed);
     }
 
+    /** Returns the time that the first lines of the next request can take. */
+    long endNanos() {
+        return classifier.timeNanos();
+    }
+
+    void addToContext(GroupOffset.Continued next, HttpServletResponse response) {
+        response.setHeader(CONTEXT_HEADER, context() + "~" + next.last() + "." + next.others());
+    }
+
     private void restore(String context) {
+        Matcher offsets = OFFSETS.matcher(context);
+        boolean found = offsets.find();
+        restoreLastLine(found ? context.substring(0, offsets.start()) : context);
+        request.setOffset(
+                new GroupOffset.Continued(
+                        classifier.timeNanos(),
+                        found ? Integer.parseInt(offsets.group(1)) : 0,
+                        found ? Integer.parseInt(offsets.group(2)) : 0));
+    }
+
+    private void restoreLastLine(String context) {
         int dot = context.lastIndexOf('.');
         try {
             classifier.restore(context.substring(0, Math.max(0, dot)));

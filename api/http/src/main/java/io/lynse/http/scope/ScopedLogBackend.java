@@ -35,6 +35,11 @@ public final class ScopedLogBackend implements LogBackend {
     }
 
     @Override
+    public boolean allNodesRotate() {
+        return all.allNodesRotate();
+    }
+
+    @Override
     public int replicationFactor() {
         return all.replicationFactor();
     }
@@ -51,7 +56,8 @@ public final class ScopedLogBackend implements LogBackend {
                                         ingest.arrivalMillis(),
                                         inScope(ingest.key()),
                                         ingest.digest(),
-                                        ingest.partial()),
+                                        ingest.partial(),
+                                        ingest.rotatable()),
                                 memory,
                                 deadline));
     }

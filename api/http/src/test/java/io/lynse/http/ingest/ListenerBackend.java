@@ -19,9 +19,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.boot.context.properties.bind.Binder;
 
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +48,13 @@ public final class ListenerBackend implements LogBackend {
                 ZoneOffset.UTC);
     }
 
+    /** Returns the events as a query does: by time, and equal times in the order of storage. */
     public synchronized List<Map<String, Object>> events() {
-        return List.copyOf(events);
+        return events.stream()
+                .sorted(
+                        Comparator.comparing(
+                                event -> Instant.parse(String.valueOf(event.get("_time")))))
+                .toList();
     }
 
     @Override

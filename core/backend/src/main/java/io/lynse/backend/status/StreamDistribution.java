@@ -1,5 +1,6 @@
 package io.lynse.backend.status;
 
+import io.lynse.events.model.Rotation;
 import io.lynse.query.source.StreamSummary;
 
 import java.util.Collections;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
  * How the stored events are spread over the shard groups.
  *
  * @param groups in shard order, at least one
- * @param shardWithoutHost the index of the group that receives the events that have no host
+ * @param shardWithoutHost the index of the home group of the events that have no host
  */
 public record StreamDistribution(List<GroupStreams> groups, int shardWithoutHost) {
     /** An uneven spread of fewer events is not worth reporting. */
@@ -68,13 +69,17 @@ public record StreamDistribution(List<GroupStreams> groups, int shardWithoutHost
         }
         String remedy =
                 largest.name().equals(groups.get(shardWithoutHost).name())
-                        ? "Events are sharded by host, and this group receives all events without a"
-                                + " host. Send the X-Host header, or a host field in each event."
-                        : "Events are sharded by host, and a few hosts send most of them. Use more"
-                                + " distinct host values, such as one per container.";
+                        ? "This is the group of the events without a host. Send larger batches, the"
+                                + " X-Host header, or a host field in each event."
+                        : "Send larger batches, or use more distinct host values, such as one per"
+                                + " container.";
         return Optional.of(
-                "Shard group %s has %d%% of the events. %s"
-                        .formatted(largest.name(), 100 * largest.events() / total, remedy));
+                "Shard group %s has %d%% of the events. Requests with fewer than %d events, and documents with an _id, stay in the group of their host. %s"
+                        .formatted(
+                                largest.name(),
+                                100 * largest.events() / total,
+                                Rotation.EVENTS_MIN,
+                                remedy));
     }
 
     /**

@@ -35,6 +35,14 @@ public interface LogDeployment {
     /** Returns whether this process records what the nodes' files agree on. */
     boolean recordsAgreement(SettingsSurvey survey);
 
+    /**
+     * Returns whether entries with content ids are in use, and every process can route them by time
+     * slices.
+     */
+    default boolean isReadyForSlices() {
+        return false;
+    }
+
     /** Records the settings durably, or throws LynseException. */
     void record(LogSettings settings, Deadline deadline);
 

@@ -38,6 +38,12 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
     private static final Duration STORE_INTERVAL = Duration.ofMinutes(1);
     private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(2);
 
+    /**
+     * Every coordinator must have the start of the time slices before an entry with that time
+     * arrives.
+     */
+    private static final Duration SLICES_DELAY = Duration.ofMinutes(1);
+
     private record TimedSurvey(SettingsSurvey survey, long nanos) {}
 
     private final LogDeployment deployment;
@@ -327,7 +333,11 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         if (deployment.isKnownEmpty()) next = LogSettingsPolicy.beforeFirstEvent(next, survey);
         RetentionClock known = clock;
         if (known != null) next = known.recordIn(next, survey);
-        if (!next.equals(recorded)) record(next);
+        if (!next.equals(recorded)) {
+            record(next);
+        } else if (next.slicedFromMillis() == 0 && deployment.isReadyForSlices()) {
+            record(next.withSlicedFrom(survey.agreedMillis() + SLICES_DELAY.toMillis()));
+        }
     }
 
     private void advanceClock(SettingsSurvey survey, boolean hasStreams) {

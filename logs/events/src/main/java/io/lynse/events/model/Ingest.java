@@ -14,13 +14,25 @@ import java.util.List;
  * @param key the source of the write ids, so attempts with the same key store each part once
  * @param digest identifies the request's content if the client chose the key, and is otherwise 0
  * @param partial whether to store events even if another group of the request is known to be down
+ * @param rotatable whether a {@link Rotation} may move the parts to other groups
  */
 public record Ingest(
         List<IngestPart> parts,
         long arrivalMillis,
         IdempotencyKey key,
         long digest,
-        boolean partial) {
+        boolean partial,
+        boolean rotatable) {
+    /** Creates a request whose parts stay in their groups. */
+    public Ingest(
+            List<IngestPart> parts,
+            long arrivalMillis,
+            IdempotencyKey key,
+            long digest,
+            boolean partial) {
+        this(parts, arrivalMillis, key, digest, partial, false);
+    }
+
     public boolean hasClientKey() {
         return digest != 0;
     }

@@ -32,6 +32,7 @@ public final class IngestReport {
     private final Map<BatchId, Outcome> outcomes = new HashMap<>();
     private final List<LynseError> causes = new ArrayList<>();
     private long storedEvents;
+    private int rotation;
 
     public IngestReport(Ingest ingest) {
         this.ingest = ingest;
@@ -45,6 +46,15 @@ public final class IngestReport {
                 report.record(part, i, new Stored(SkippedEvents.NONE));
         }
         return report;
+    }
+
+    /** Returns the {@link Rotation} with which the parts were sent. */
+    public synchronized int rotation() {
+        return rotation;
+    }
+
+    public synchronized void setRotation(int rotation) {
+        this.rotation = rotation;
     }
 
     synchronized void record(IngestPart part, int index, Outcome outcome) {
@@ -137,6 +147,7 @@ public final class IngestReport {
                     (id, original) -> report.outcomes.put(original, stored.outcome(id)));
             report.causes.addAll(stored.causes);
             report.storedEvents = stored.storedEvents;
+            report.rotation = stored.rotation;
         }
         return report;
     }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -56,6 +57,9 @@ final class LiveTail implements TailSession {
     /** The delay after a page without matches. It limits the call rate during heavy ingest. */
     private static final Duration NO_MATCH_DELAY = Duration.ofMillis(20);
 
+    /** How long a page waits for the pages of other shards, which may have older events. */
+    private static final Duration MERGE_DELAY = Duration.ofMillis(25);
+
     private static final class ShardState {
         long sequence;
         boolean calling;
@@ -64,7 +68,11 @@ final class LiveTail implements TailSession {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Reply(QueryShard shard, byte[] response, @Nullable RuntimeException failure) {}
+    private record Reply(
+            QueryShard shard,
+            byte[] response,
+            TailPageStart start,
+            @Nullable RuntimeException failure) {}
 
     private final Supplier<List<QueryShard>> shards;
     private final ShardRequest.Scope scope;
@@ -192,12 +200,17 @@ final class LiveTail implements TailSession {
             var ready = new ArrayList<Reply>();
             try {
                 Reply first = replies.poll(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-                if (first != null) ready.add(first);
+                if (first != null) {
+                    ready.add(first);
+                    if (states.size() > 1 && first.start.waitsForOthers())
+                        Thread.sleep(MERGE_DELAY);
+                }
             } catch (InterruptedException cancelled) {
                 Thread.currentThread().interrupt();
                 return false;
             }
             replies.drainTo(ready);
+            ready.sort(Comparator.comparing(Reply::start, TailPageStart.OLDEST_FIRST));
             for (Reply reply : ready) {
                 if (!closed) receive(reply, sink);
             }
@@ -230,19 +243,18 @@ final class LiveTail implements TailSession {
     }
 
     private void call(QueryShard shard, ShardRequest request, Duration delay) {
-        var reply = new Reply(shard, new byte[0], null);
+        var reply = new Reply(shard, new byte[0], TailPageStart.NONE, null);
         try {
             Thread.sleep(delay);
-            if (!closed)
-                reply =
-                        new Reply(
-                                shard,
-                                shard.execute(
-                                        request.encode(),
-                                        Deadline.after(CALL_TIMEOUT).controlledBy(control)),
-                                null);
+            if (!closed) {
+                byte[] response =
+                        shard.execute(
+                                request.encode(),
+                                Deadline.after(CALL_TIMEOUT).controlledBy(control));
+                reply = new Reply(shard, response, TailPageStart.of(response), null);
+            }
         } catch (RuntimeException failure) {
-            reply = new Reply(shard, reply.response, failure);
+            reply = new Reply(shard, reply.response, TailPageStart.NONE, failure);
         } catch (InterruptedException cancelled) {
             Thread.currentThread().interrupt();
         } finally {

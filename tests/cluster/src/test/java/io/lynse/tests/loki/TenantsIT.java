@@ -94,7 +94,7 @@ class TenantsIT {
                         Map.of(TenantClient.HEADER, "tail-1"),
                         "query",
                         "{app=`tenant-tail`}")) {
-            // The same host gives the same shard group, which delivers in order.
+            // The same host and time slice give the same shard group, which delivers in order.
             tenant(api, "tail-2", "tenant-tail", "cedar");
             tenant(api, "tail-1", "tenant-tail", "cedar");
 

@@ -73,10 +73,11 @@ class ClusterStreamsIT {
 
     @Test
     @Order(1)
-    void statusShowsSkewIfNoEventHasAHost() throws IOException {
-        via(standby, "hostless")
-                .sendLines(Collections.nCopies(2000, "no host"), null)
-                .orFail("ingest");
+    void statusShowsSkewIfSmallRequestsHaveNoHost() throws IOException {
+        for (int request = 0; request < 50; request++)
+            via(standby, "hostless")
+                    .sendLines(Collections.nCopies(40, "no host"), null)
+                    .orFail("ingest");
 
         JsonNode status = StreamCoordinators.status(leader.api());
         assertThat(status.path("index_count").asInt()).isEqualTo(1);

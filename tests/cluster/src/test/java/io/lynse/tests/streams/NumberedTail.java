@@ -74,6 +74,11 @@ public final class NumberedTail implements AutoCloseable {
         return List.copyOf(numbers).stream().sorted().toList();
     }
 
+    /** Returns the numbers so far, in the order of their delivery. */
+    List<Long> received() {
+        return List.copyOf(numbers);
+    }
+
     @Override
     public void close() throws IOException {
         body.close();
