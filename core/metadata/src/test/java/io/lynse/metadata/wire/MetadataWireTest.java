@@ -75,7 +75,8 @@ class MetadataWireTest {
                     List.of(
                             new RetentionRule(
                                     new StreamPattern("audit"), Duration.ofDays(365), null),
-                            new RetentionRule(new StreamPattern("debug-*"), null, 1L << 40)));
+                            new RetentionRule(new StreamPattern("debug-*"), null, 1L << 40)),
+                    1_700_000_000_000L);
 
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
