@@ -4,6 +4,7 @@ import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamDistribution;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -27,6 +28,7 @@ final class ClusterSummaryController {
     private final RestoreService restores;
     private final StreamCensus streams;
     private final LogSettingsService logSettings;
+    private final ReshardingOverview reshardings;
     private final @Nullable HostStatusJson hosts;
 
     /**
@@ -40,12 +42,14 @@ final class ClusterSummaryController {
             RestoreService restores,
             StreamCensus streams,
             LogSettingsService logSettings,
+            ReshardingOverview reshardings,
             @Nullable HostStatusJson hosts) {
         this.authority = authority;
         this.health = health;
         this.restores = restores;
         this.streams = streams;
         this.logSettings = logSettings;
+        this.reshardings = reshardings;
         this.hosts = hosts;
     }
 
@@ -63,6 +67,7 @@ final class ClusterSummaryController {
         distribution.addTo(data, image.collections().size());
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         data.put("retention", logSettings.status().toJson());
+        reshardings.addTo(data, image);
         return Map.of("data", data);
     }
 }

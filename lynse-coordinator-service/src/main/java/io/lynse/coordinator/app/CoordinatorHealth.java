@@ -8,6 +8,7 @@ import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
@@ -33,6 +34,7 @@ class CoordinatorHealth {
             RestoreService restores,
             LogSettingsService logSettings,
             AlertLoop alerts,
+            ReshardingOverview reshardings,
             ListenerFailures listeners,
             ObjectProvider<HostMonitor> hosts) {
         HostMonitor monitor = hosts.getIfAvailable();
@@ -48,6 +50,7 @@ class CoordinatorHealth {
                                     reported,
                                     restores.progress().orElse(null),
                                     monitor == null ? status.peerVersions() : Map.of());
+                    report = reshardings.addProblems(report, authority.image());
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));

@@ -16,11 +16,13 @@ import io.lynse.http.inventory.InventoryController;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 import java.time.InstantSource;
 
 /** Adds the routes that describe the cluster to operators to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
+@Import(CoordinatorReshardRoutes.class)
 class CoordinatorOverview {
     @Bean
     CollectionInventory collectionInventory(MetadataAuthority authority, GroupCalls groups) {

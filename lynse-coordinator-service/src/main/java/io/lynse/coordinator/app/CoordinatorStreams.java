@@ -11,6 +11,7 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.stream.ClusterLogBackend;
@@ -118,6 +119,7 @@ class CoordinatorStreams {
             ClusterLogBackend backend,
             LogSettingsService settings,
             RestoreService restores,
+            ReshardingOverview reshardings,
             ObjectProvider<HostStatusJson> hosts) {
         var census =
                 new StreamCensus(
@@ -126,6 +128,6 @@ class CoordinatorStreams {
                         StreamSizes.byQuery(),
                         () -> settings.current().partitionCount());
         return new ClusterSummaryController(
-                authority, health, restores, census, settings, hosts.getIfAvailable());
+                authority, health, restores, census, settings, reshardings, hosts.getIfAvailable());
     }
 }

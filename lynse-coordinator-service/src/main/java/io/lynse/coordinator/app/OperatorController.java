@@ -84,7 +84,8 @@ final class OperatorController {
                 .with(
                         "note",
                         "only new collections use this group; existing collections keep their"
-                                + " groups, and no rows are moved");
+                                + " groups, and no rows are moved until you run lynse cluster"
+                                + " reshard DATABASE/COLLECTION --shards N");
     }
 
     /**

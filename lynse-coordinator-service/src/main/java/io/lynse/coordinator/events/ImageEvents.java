@@ -38,6 +38,7 @@ final class ImageEvents {
             if (hosts(after).containsKey(name)) continue;
             addForNode(EventType.NODE_REMOVED, name, "Node %s was removed from the cluster.");
         }
+        events.addAll(ReshardingEvents.between(before, after));
         return List.copyOf(events);
     }
 

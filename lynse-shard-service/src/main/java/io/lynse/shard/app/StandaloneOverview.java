@@ -27,6 +27,11 @@ class StandaloneOverview {
     }
 
     @Bean
+    StandaloneReshardController reshardController() {
+        return new StandaloneReshardController();
+    }
+
+    @Bean
     HistoryController historyController(Engine engine, ActivityHistory activity) {
         return new HistoryController(
                 new EventHistory(engine.nodeId().value(), InstantSource.system()), activity);

@@ -36,6 +36,10 @@ public record ClusterEvent(
         REPLICA_STALE(Severity.WARNING),
         REPLICA_IN_SYNC(Severity.INFO),
         REPLICA_REMOVED(Severity.INFO),
+        RESHARDING_STARTED(Severity.INFO),
+        RESHARDING_SWITCHED(Severity.INFO),
+        RESHARDING_CANCELLED(Severity.INFO),
+        RESHARDING_FINISHED(Severity.INFO),
         LEADER_CHANGED(Severity.INFO),
         QUORUM_LOST(Severity.CRITICAL),
         QUORUM_RESTORED(Severity.INFO);

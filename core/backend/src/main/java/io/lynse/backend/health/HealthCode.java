@@ -23,6 +23,8 @@ public enum HealthCode {
     NO_SPACE_FOR_REPLICA,
     /** A restore from the object store is running. */
     RESTORE_RUNNING,
+    /** Several attempts to reshard a collection have failed. */
+    RESHARDING_FAILING,
     /** The processes of the cluster run different versions. */
     MIXED_VERSIONS,
     /** An alert rule cannot be evaluated completely. */

@@ -36,6 +36,12 @@ final class StatusDetail {
                 MemoryTable.lines(
                         "coordinator " + coordinator.path("coordinator_uri").asString("?"),
                         coordinator.path("memory")));
+        addSection(
+                lines, snapshot.reshardings().valueStream().map(ReshardingText::progress).toList());
+        for (JsonNode each : status.path("reshard_suggestions")) {
+            addSection(
+                    lines, List.of(ReshardingText.suggestion(each), ReshardingText.command(each)));
+        }
         addSection(lines, ObjectStoreSummary.lines(status));
         return lines.stream().map(TerminalText::escape).toList();
     }

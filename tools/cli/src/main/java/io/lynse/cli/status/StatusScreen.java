@@ -42,7 +42,8 @@ final class StatusScreen {
             // A wrapped command could not be copied.
             if (!command.isEmpty()) top.add(TerminalText.escape("  command: " + command));
         }
-        List<String> bottom = paragraphs(totals(snapshot), wrap);
+        var bottom = new ArrayList<>(paragraphs(totals(snapshot), wrap));
+        bottom.addAll(suggestion(snapshot.status().path("reshard_suggestions"), wrap));
         int tableLines = LINES_MAX - height(top) - height(bottom) - 2;
         var lines = new ArrayList<>(top);
         lines.add("");
@@ -112,6 +113,10 @@ final class StatusScreen {
         lines.addAll(groups(snapshot.groups()));
         lines.addAll(
                 limit(status.path("moves").valueStream().map(NodeSummary::move).toList(), "moves"));
+        lines.addAll(
+                limit(
+                        snapshot.reshardings().valueStream().map(ReshardingText::progress).toList(),
+                        "reshardings"));
         lines.addAll(ObjectStoreSummary.compactLines(status));
         String data =
                 snapshot.isStandalone()
@@ -119,6 +124,18 @@ final class StatusScreen {
                         : "collections: " + snapshot.info().path("collections").size();
         long events = status.at("/events/total").asLong(0);
         lines.add(events == 0 ? data : data + ", log events: " + events);
+        return lines;
+    }
+
+    /** Shows only the largest collection, because a suggestion is not a problem. */
+    private static List<String> suggestion(JsonNode suggestions, boolean wrap) {
+        if (suggestions.isEmpty()) return List.of();
+        JsonNode largest = suggestions.path(0);
+        String more = suggestions.size() > 1 ? " See --verbose for other collections." : "";
+        var lines =
+                new ArrayList<>(
+                        paragraphs(List.of(ReshardingText.suggestion(largest) + more), wrap));
+        lines.add(TerminalText.escape(ReshardingText.command(largest)));
         return lines;
     }
 

@@ -1,7 +1,9 @@
 package io.lynse.cli.status;
 
 import io.lynse.cli.CommandFailedException;
+import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
+import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.model.cluster.HostedUri;
 
 import tools.jackson.databind.JsonNode;
@@ -23,13 +25,15 @@ import java.util.Optional;
  * @param health the {@code data} of {@code /api/v1/cluster/health}, which older servers lack
  * @param standaloneVersion the version of a standalone node, or an empty string
  * @param coordinator the {@code params} of {@code /coordinator_status}, in a cluster of shard nodes
+ * @param reshardings the running reshardings, with their progress if the leader has responded
  */
 record StatusSnapshot(
         JsonNode info,
         JsonNode status,
         JsonNode health,
         String standaloneVersion,
-        JsonNode coordinator) {
+        JsonNode coordinator,
+        JsonNode reshardings) {
 
     static StatusSnapshot fetch(LynseClient client) {
         JsonNode missing = MissingNode.getInstance();
@@ -48,7 +52,24 @@ record StatusSnapshot(
                         ? client.getIfPresent("/coordinator_status").path("params")
                         : missing;
         return new StatusSnapshot(
-                info, status, health, self.at("/data/version").asString(""), coordinator);
+                info,
+                status,
+                health,
+                self.at("/data/version").asString(""),
+                coordinator,
+                reshardings(client, status));
+    }
+
+    /** Only the leader knows the progress, and the status must also work without a leader. */
+    private static JsonNode reshardings(LynseClient client, JsonNode status) {
+        JsonNode local = status.path("reshardings");
+        if (local.isEmpty()) return local;
+        try {
+            JsonNode listed = client.getIfPresent("/cluster/reshard").at("/params/reshardings");
+            return listed.isArray() ? listed : local;
+        } catch (HttpStatusException | LynseUnreachable noLeader) {
+            return local;
+        }
     }
 
     boolean isStandalone() {
@@ -150,6 +171,9 @@ record StatusSnapshot(
         json.putArray("coordinators").addAll(coordinators());
         json.putArray("groups").addAll(groups().stream().map(GroupCondition::toJson).toList());
         json.putArray("moves").addAll(status.path("moves").valueStream().toList());
+        json.putArray("reshardings").addAll(reshardings.valueStream().toList());
+        json.putArray("reshard_suggestions")
+                .addAll(status.path("reshard_suggestions").valueStream().toList());
         json.put("collection_count", isStandalone() ? null : info.path("collections").size());
         for (String key :
                 List.of("index_count", "events", "pending_uploads", "object_store", "restore")) {

@@ -18,7 +18,8 @@ class StatusScreenTest {
     private final ObjectNode info = JsonNodeFactory.instance.objectNode();
     private final ObjectNode status = JsonNodeFactory.instance.objectNode();
     private final ObjectNode health = JsonNodeFactory.instance.objectNode();
-    private final StatusSnapshot snapshot = new StatusSnapshot(info, status, health, "", MISSING);
+    private final StatusSnapshot snapshot =
+            new StatusSnapshot(info, status, health, "", MISSING, MISSING);
 
     @Test
     void coordinatorsAreListedWithTheirVersions() {
@@ -35,7 +36,8 @@ class StatusScreenTest {
 
         assertThat(
                         StatusScreen.lines(
-                                new StatusSnapshot(info, status, health, "", coordinator), true))
+                                new StatusSnapshot(info, status, health, "", coordinator, MISSING),
+                                true))
                 .contains("coordinators: http://x:1 0.2.0, http://y:1 unknown");
     }
 
@@ -137,7 +139,7 @@ class StatusScreenTest {
         addCluster(-1);
         info.withArray("degraded_reasons").add("one owner");
         info.withArray("degraded_codes").add("metadata_not_replicated");
-        var older = new StatusSnapshot(info, MISSING, MISSING, "", MISSING);
+        var older = new StatusSnapshot(info, MISSING, MISSING, "", MISSING, MISSING);
         assertThat(older.level()).isEqualTo(HealthLevel.HEALTHY);
         info.withArray("degraded_reasons").add("b is down");
         assertThat(StatusScreen.lines(older, false))

@@ -3,6 +3,7 @@ import { html, nothing } from '../../vendor/lit-html.js';
 import { formatCount, formatTime } from '../../lib/format.js';
 import { badge } from '../../lib/states.js';
 import { backup } from './operations.js';
+import { reshard } from './resharding.js';
 
 /** @import { Snapshot } from './loaders.js' */
 /** @import { Tone } from './model.js' */
@@ -28,6 +29,9 @@ export function heading(cluster, health, loadedAt, perform) {
       <span id="health" class="grow" role="status">
         ${health ? badge(health.status, HEALTH_TONES[health.status]) : badge('unknown')}
       </span>
+      ${cluster.groups.length > 1
+        ? html`<button id="reshard" @click=${() => perform(reshard(cluster.groups.length))}>Reshard…</button>`
+        : nothing}
       ${store ? html`<button id="backup" @click=${() => perform(backup(store.location))}>Back up…</button>` : nothing}
     </div>
     <div class="row muted">

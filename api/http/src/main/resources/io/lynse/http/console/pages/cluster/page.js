@@ -11,6 +11,7 @@ import { loadActivity, loadCluster, loadHealth, loadHistory } from './loaders.js
 import { nodeTable } from './nodes.js';
 import { Outcomes } from './outcomes.js';
 import { heading, problemList } from './overview.js';
+import { loadProgress, reshard, reshardingCard } from './resharding.js';
 import { timeline } from './timeline.js';
 import { moveList, uploadCard } from './transfers.js';
 
@@ -26,11 +27,13 @@ const ACTIVITY_REFRESH_MILLIS = 5000;
  * @param {HTMLElement} root
  * @param {Route} route
  */
-export function mount(root, { signal }) {
+export function mount(root, route) {
+  const { signal } = route;
   const cluster = new Feed(loadCluster);
   const health = new Feed(loadHealth);
   const history = new Feed(loadHistory);
   const activity = new Feed(loadActivity);
+  const progress = new Feed((abort) => loadProgress(cluster.value?.status, abort));
   const charts = new ActivityCharts(signal);
   const outcomes = new Outcomes(draw, signal);
 
@@ -40,6 +43,15 @@ export function mount(root, { signal }) {
     if (isRefused()) return;
     await feed.refresh(signal);
     draw();
+    openLinkedDialog();
+  }
+
+  /** A collection's page links to the dialog. The parameter is removed, so that the dialog opens only once. */
+  function openLinkedDialog() {
+    const collection = route.params.get('reshard');
+    if (!collection || !cluster.value || signal.aborted) return;
+    route.navigate({}, { replace: true });
+    void perform(reshard(cluster.value.groups.length, collection));
   }
 
   function isRefused() {
@@ -47,7 +59,7 @@ export function mount(root, { signal }) {
   }
 
   function refreshAll() {
-    return Promise.all([cluster, health, history, activity].map(refresh));
+    return Promise.all([cluster, health, history, activity, progress].map(refresh));
   }
 
   /** @param {Operation} operation */
@@ -70,6 +82,7 @@ export function mount(root, { signal }) {
       ${cluster.error ? outdatedNotice() : nothing}
       ${section(health, ({ problems }) => problemList(problems))}
       ${moveList(snapshot.moves)}
+      ${reshardingCard(snapshot.status, progress.error ? [] : (progress.value ?? []), snapshot.groups.length, perform)}
       <section id="activity" class="card stack" aria-label="Activity">
         ${section(activity, (value) => charts.view(value))}
       </section>
@@ -109,6 +122,6 @@ export function mount(root, { signal }) {
   }
 
   draw();
-  for (const feed of [cluster, health, history]) poll(() => refresh(feed), REFRESH_MILLIS, signal);
+  for (const feed of [cluster, health, history, progress]) poll(() => refresh(feed), REFRESH_MILLIS, signal);
   poll(() => refresh(activity), ACTIVITY_REFRESH_MILLIS, signal);
 }

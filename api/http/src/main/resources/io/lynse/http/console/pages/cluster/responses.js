@@ -10,6 +10,31 @@
  * @property {{group: string, to: string, bytes_done: number, bytes_total: number}[]} [moves]
  * @property {ObjectStore} [object_store]
  * @property {{state: string, progress: string}} [restore]
+ * @property {Resharding[]} [reshardings]
+ * @property {ReshardSuggestion[]} [reshard_suggestions]
+ */
+
+/**
+ * An entry of the status, or of `GET /cluster/reshard`.
+ * @typedef {object} Resharding
+ * @property {string} database_name
+ * @property {string} collection_name
+ * @property {number} from_shards
+ * @property {number} to_shards
+ * @property {string} stage
+ * @property {boolean} switched
+ * @property {number | null} rows_done
+ * @property {number | null} rows_total
+ * @property {string} last_error
+ */
+
+/**
+ * @typedef {object} ReshardSuggestion
+ * @property {string} database_name
+ * @property {string} collection_name
+ * @property {number} rows
+ * @property {number} from_shards
+ * @property {number} to_shards
  */
 
 /**

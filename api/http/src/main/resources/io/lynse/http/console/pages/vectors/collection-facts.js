@@ -1,7 +1,9 @@
 // Templates for the index state and the distribution of a collection.
 import { html, nothing } from '../../vendor/lit-html.js';
 import { formatBytes, formatCount } from '../../lib/format.js';
+import { link } from '../../lib/route.js';
 import { badge } from '../../lib/states.js';
+import { qualifiedName } from './query.js';
 
 /**
  * @typedef {object} Collection An entry of GET /api/v1/collections. A count is null if a group does not respond.
@@ -19,6 +21,9 @@ import { badge } from '../../lib/states.js';
  * @property {{group: string, rows: number | null}[]} groups
  * @property {string[]} unavailable_groups
  */
+
+/** The only group of a node without a cluster. */
+const STANDALONE_GROUP = 'standalone';
 
 /** @param {Collection} collection */
 export function indexState({ index_state: state, index_problem: problem }) {
@@ -65,6 +70,9 @@ export function collectionFacts(collection) {
         <div><dt>Index</dt><dd>${collection.index_mode} ${indexState(collection)}</dd></div>
         <div><dt>Distribution</dt><dd>${distribution(collection)}</dd></div>
       </dl>
+      ${groups[0]?.group === STANDALONE_GROUP
+        ? nothing
+        : html`<p><a id="reshard" href=${link('cluster', { reshard: qualifiedName(collection) })}>Reshard…</a></p>`}
       ${collection.index_problem
         ? html`<p class="notice warning">The index is incomplete: ${collection.index_problem}</p>`
         : nothing}

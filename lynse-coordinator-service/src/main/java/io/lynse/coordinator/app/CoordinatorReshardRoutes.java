@@ -1,0 +1,47 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.format.FormatGate;
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaseElector;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.reshard.CapacitySurvey;
+import io.lynse.coordinator.reshard.ReshardingLoop;
+import io.lynse.coordinator.reshard.ReshardingOverview;
+import io.lynse.coordinator.reshard.ReshardingService;
+import io.lynse.coordinator.reshard.RowCounts;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.http.inventory.CollectionInventory;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Adds the routes and metrics of resharding to a {@link CoordinatorNode}. */
+@Configuration(proxyBeanMethods = false)
+class CoordinatorReshardRoutes {
+    @Bean
+    ReshardingOverview reshardingOverview(ReshardingLoop loop, CollectionInventory inventory) {
+        return new ReshardingOverview(loop::status, new RowCounts(inventory));
+    }
+
+    @Bean
+    ReshardController reshardController(
+            MetadataAuthority authority,
+            LeaseElector lease,
+            FormatGate gate,
+            ClusterHealth health,
+            GroupCalls groups,
+            ShardClients shards,
+            ReshardingLoop loop,
+            ReshardingOverview overview) {
+        var survey = new CapacitySurvey(groups, shards, health);
+        return new ReshardController(
+                new ReshardingService(authority, lease, gate, health, survey, loop::endGracePeriod),
+                overview);
+    }
+
+    @Bean
+    ReshardingMetrics reshardingMetrics(MetadataAuthority authority, ReshardingOverview overview) {
+        return new ReshardingMetrics(authority, overview);
+    }
+}

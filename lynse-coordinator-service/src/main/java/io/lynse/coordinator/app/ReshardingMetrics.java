@@ -1,0 +1,25 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.reshard.ReshardingOverview;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+/** Metrics for the reshardings of a cluster. */
+record ReshardingMetrics(MetadataAuthority authority, ReshardingOverview overview)
+        implements MeterBinder {
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder(
+                        "lynse.reshardings.running",
+                        () -> ReshardingOverview.running(authority.image()).size())
+                .description("collections that are being resharded, including the grace period")
+                .register(registry);
+        Gauge.builder(
+                        "lynse.reshardings.failing",
+                        () -> overview.problems(authority.image()).size())
+                .description("reshardings that keep failing; 0 unless this is the leader")
+                .register(registry);
+    }
+}

@@ -1,0 +1,52 @@
+package io.lynse.coordinator.reshard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.metadata.CollectionImage;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WidthPolicyTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a small collection,            8,    499999,   1, 9,  0",
+        "many rows,                     8,    500000,   1, 4,  4",
+        "few large vectors,             4096, 40000,    1, 4,  4",
+        "shards that would be too small, 8,   500000,   1, 12, 5",
+        "shards that are small already, 8,    900000,   2, 9,  0",
+        "a collection on every node,    8,    90000000, 9, 9,  0",
+        "a quarter more,                8,    90000000, 4, 5,  5",
+        "less than a quarter more,      8,    90000000, 9, 10, 0"
+    })
+    void suggests(String when, int dimension, long rows, int shards, int usefulMax, int expected) {
+        CollectionImage docs =
+                ReshardImages.shardNodes(12).create("docs", dimension, shards).collection("docs");
+
+        assertThat(WidthPolicy.suggest(docs, rows, usefulMax).orElse(0)).isEqualTo(expected);
+    }
+
+    @Test
+    void aCollectionThatIsBeingReshardedGetsNoSuggestion() {
+        CollectionImage docs =
+                ReshardImages.shardNodes(4)
+                        .create("docs", 8, 1)
+                        .start("docs", 2)
+                        .collection("docs");
+
+        assertThat(WidthPolicy.suggest(docs, 90_000_000, 4)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "3, 1", "4, 4", "9, 9", "20, 12"})
+    void moreShardsAddCapacityOnlyWithMoreNodesThanReplicas(int nodes, int expected) {
+        assertThat(WidthPolicy.usefulShardsMax(ReshardImages.equalNodes(nodes, 12).image()))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void everyGroupOfShardNodesAddsCapacity() {
+        assertThat(WidthPolicy.usefulShardsMax(ReshardImages.shardNodes(3).image())).isEqualTo(3);
+    }
+}

@@ -1,0 +1,32 @@
+package io.lynse.shard.grpc;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.catalog.BlobCompanion;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionStats;
+import io.lynse.shard.metrics.DiskUsage;
+import io.lynse.wire.v1.MeasureStorageReply;
+import io.lynse.wire.v1.MeasureStorageRequest;
+
+import java.nio.file.Path;
+
+/** Measures a member's disk and the files of a collection, for the check before a resharding. */
+final class StorageMeter {
+    private StorageMeter() {}
+
+    static MeasureStorageReply measure(Engine engine, MeasureStorageRequest request) {
+        var reply =
+                MeasureStorageReply.newBuilder()
+                        .setDiskSpareBytes(engine.health().disk().spareBytes());
+        if (request.getCollectionId() == 0) return reply.build();
+        CollectionId id =
+                Replies.decode("collection_id", () -> new CollectionId(request.getCollectionId()));
+        CollectionStats stats = engine.stats(id, false);
+        Path rows = Path.of(stats.path());
+        // The directory of a collection is named after its id.
+        Path blobs = rows.resolveSibling(BlobCompanion.idFor(id).toString());
+        return reply.setRows(stats.rows())
+                .setStoredBytes(DiskUsage.bytes(rows) + DiskUsage.bytes(blobs))
+                .build();
+    }
+}
