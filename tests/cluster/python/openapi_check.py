@@ -21,6 +21,8 @@ EXCLUDED = [
     "/cluster/set-min-active-members",
     "/cluster/set-replication-factor",
     "/cluster/set-retention",
+    # A request during a cancellation correctly gets 503.
+    "/cluster/reshard",
     # These add nodes, so the coordinator would connect to generated addresses.
     *(f"/cluster/{name}" for name in ("add-replica", "add-group", "move", "change-owners")),
 ]

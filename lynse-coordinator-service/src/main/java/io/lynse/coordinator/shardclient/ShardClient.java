@@ -48,6 +48,7 @@ import io.lynse.wire.v1.HandOverRequest;
 import io.lynse.wire.v1.IndexReport;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
+import io.lynse.wire.v1.MeasureStorageRequest;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.QueryEventsReply;
 import io.lynse.wire.v1.QueryEventsRequest;
@@ -61,6 +62,7 @@ import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -449,6 +451,17 @@ public final class ShardClient {
                     .ifPresent(part -> parts.put(new CollectionId(state.getCollectionId()), part));
         }
         return parts;
+    }
+
+    /** Measures the member's disk, and its part of a collection unless that is null. */
+    public StorageReport measureStorage(@Nullable CollectionId collection, Deadline deadline) {
+        var request =
+                MeasureStorageRequest.newBuilder()
+                        .setCollectionId(collection == null ? 0 : collection.value())
+                        .build();
+        return StorageReport.of(
+                calls.call(
+                        CallErrors.Kind.READ, () -> calls.stub(deadline).measureStorage(request)));
     }
 
     private ListCollectionsReply collectionsReply(GroupFence fence, Deadline deadline) {

@@ -73,6 +73,8 @@ import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
 import io.lynse.wire.v1.ListKeyHashesReply;
 import io.lynse.wire.v1.ListKeyHashesRequest;
+import io.lynse.wire.v1.MeasureStorageReply;
+import io.lynse.wire.v1.MeasureStorageRequest;
 import io.lynse.wire.v1.NumberedSearch;
 import io.lynse.wire.v1.NumberedSearchResult;
 import io.lynse.wire.v1.ProbeReply;
@@ -547,6 +549,13 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                                                 ? "it does not store log streams"
                                                 : streams.checkStore(request.getKey()))
                                 .build());
+    }
+
+    @Override
+    public void measureStorage(
+            MeasureStorageRequest request, StreamObserver<MeasureStorageReply> reply) {
+        Replies.respond(
+                Replies.toleratingCancel(reply), () -> StorageMeter.measure(engine, request));
     }
 
     private UploadCheckpointReply uploadReply(UploadCheckpointRequest request) {

@@ -31,7 +31,10 @@ import java.util.Map;
  * Operator commands for a running cluster. Each subcommand except {@code adopt} sends one {@code
  * POST /cluster/<command>} request to a coordinator.
  */
-@Command(name = "cluster", description = "Administers a running cluster.")
+@Command(
+        name = "cluster",
+        description = "Administers a running cluster.",
+        subcommands = ReshardCommand.class)
 final class ClusterCommand implements Runnable {
 
     /** Allows time for a new metadata owner to receive all metadata before it can vote. */
@@ -94,7 +97,9 @@ final class ClusterCommand implements Runnable {
 
     @Command(
             name = "add-group",
-            description = "Adds a shard group of empty nodes. Only new collections use it.")
+            description =
+                    "Adds a shard group of empty nodes. New collections use it, and reshard"
+                            + " spreads an existing collection over it.")
     int addGroup(
             @Parameters(
                             index = "0",
@@ -370,6 +375,10 @@ final class ClusterCommand implements Runnable {
                 side,
                 connect(server, key, ADOPTION_CALL_TIMEOUT),
                 new LogsClient(server, key, trust.context(spec.commandLine(), server)));
+    }
+
+    LynseClient connect() {
+        return connect(url, apiKey, CALL_TIMEOUT);
     }
 
     private LynseClient connect(URI server, @Nullable String key, Duration timeout) {

@@ -40,6 +40,8 @@ Status:
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
           nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null, memory~: object}]
           moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]
+          reshardings~: [Resharding]
+          reshard_suggestions~: [{database_name: string, collection_name: string, rows: integer, from_shards: integer, to_shards: integer, command: string}]
     GET /api/v1/cluster/events:
       summary: List the cluster events that this process observed
       query:
@@ -122,6 +124,34 @@ Backups:
     POST /cluster/backup/sweep: {summary: Delete unreferenced objects, body: {dry_run: *off}, params: BackupJob}
     POST /cluster/backup/progress: {summary: Read the state of a job, body: {job: string}, params: BackupJob}
 
+Resharding:
+  description: Commands that change the number of shard groups of a collection. Each can be repeated. On a node without a cluster, the status is 409.
+  schemas:
+    Resharding:
+      {database_name: string, collection_name: string, from_shards: integer, to_shards: integer, groups: [string],
+       stage: {type: string, enum: [starting, copying, indexing, catching_up, switching, uploading, grace_period, cancelling]},
+       switched: boolean, rows_done: integer|null, rows_total: integer|null, last_error: string}
+    ReshardingEnd: {database_name: string, collection_name: string, changed: boolean, shards: integer}
+  routes:
+    POST /cluster/reshard:
+      summary: Check disk and memory, and start to move a collection to a number of shard groups
+      description: If the estimate does not fit, the status is 409, unless force or dry_run is true.
+      body: {<<: *collection, shards: {type: integer, minimum: 1, example: 1}, dry_run: *off, force: *off}
+      params:
+        database_name: string
+        collection_name: string
+        from_shards: integer
+        to_shards: integer
+        groups: [string]
+        started: boolean
+        switched: boolean
+        estimate:
+          - {node: string, resource: {type: string, enum: [disk, graph_memory, graph_heap, code_index_memory]},
+             needed_bytes: integer, reserved_bytes: integer, free_bytes: integer|null, fits: boolean}
+        obstacles: [string]
+    POST /cluster/reshard/cancel: {summary: Cancel a resharding before its switch, body: *collection, params: ReshardingEnd}
+    POST /cluster/reshard/finish: {summary: Drop the old shards without the grace period, body: *collection, params: ReshardingEnd}
+
 Cluster:
   description: Operator commands. They reject unknown keys. Equal nodes reject add-replica, add-group and move.
   requires: /cluster_info
@@ -163,6 +193,7 @@ Cluster:
         memory: object
         other_coordinators: [{id: string, uri: string, version: string}]
         metadata: {<<: *problems, mode: string, owners: [any], quorum: integer, decides: boolean}
+    GET /cluster/reshard: {summary: List the running reshardings, params: {reshardings: [Resharding]}}
     POST /cluster/switchover: {summary: Make an in-sync replica the primary, body: {group: GroupName, to~: NodeUri}, params: ShardGroup}
     POST /cluster/add-replica: {summary: Add a replica, body: *member, params: ShardGroup}
     POST /cluster/remove-replica: {summary: Remove a replica, body: *member, params: ShardGroup}

@@ -73,6 +73,11 @@ public final class DiskGuard implements AutoCloseable {
         return free;
     }
 
+    /** Returns what new data can use above the soft watermark. The cache counts as free. */
+    public long spareBytes() {
+        return free - watermarks.softFreeBytes() - budget.reservedBytes() + budget.cacheBytes();
+    }
+
     public Watermarks watermarks() {
         return watermarks;
     }

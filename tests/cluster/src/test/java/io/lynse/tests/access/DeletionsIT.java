@@ -71,6 +71,7 @@ class DeletionsIT {
                     /build_vector_field_index /remove_vector_field_index /snapshot_collection
                     /snapshot_database /export_collection /api/v1/ingest /api/v1/ingest/raw
                     /api/v1/queries /api/v1/queries/{} /api/v1/alerts/test /api/v1/alerts/rules/{}
+                    /cluster/reshard /cluster/reshard/cancel /cluster/reshard/finish
                     /cluster/backup/create /cluster/backup/verify /cluster/switchover
                     /cluster/add-replica /cluster/remove-replica /cluster/mark-stale /cluster/rebuild
                     /cluster/move /cluster/resume-uploads /cluster/set-min-active-members
