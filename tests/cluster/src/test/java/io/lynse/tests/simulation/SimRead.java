@@ -136,7 +136,11 @@ final class SimRead {
             onFailure(number);
             return;
         }
-        if (!result.unconfirmed.isEmpty()) simulation.world.counts.unconfirmedReads++;
+        if (!result.unconfirmed.isEmpty()) {
+            simulation.world.counts.unconfirmedReads++;
+        } else if (!coordinator.group(group).primary().equals(target)) {
+            simulation.world.counts.replicaReads++;
+        }
         finish(
                 new Result(
                         result.response,

@@ -67,6 +67,7 @@ class SimulationPropertyTest {
         print("primaries restored from an old disk", passed, counts -> counts.restoredPrimaries);
         print("leases released for lack of connectivity", passed, counts -> counts.leasesReleased);
         print("stale reads at a deposed primary", passed, counts -> counts.staleReads);
+        print("reads served by a replica", passed, counts -> counts.replicaReads);
         print("reads marked as unconfirmed", passed, counts -> counts.unconfirmedReads);
         print("stale reads among them", passed, counts -> counts.staleUnconfirmedReads);
         print("injected corruptions", passed, counts -> counts.corruptions);
@@ -88,6 +89,7 @@ class SimulationPropertyTest {
         assertThat(mean(passed, counts -> counts.operations)).isGreaterThanOrEqualTo(100);
         assertThat(mean(passed, counts -> counts.faults)).isGreaterThanOrEqualTo(10);
         assertThat(mean(passed, counts -> counts.promotions)).isGreaterThanOrEqualTo(2);
+        assertThat(mean(passed, counts -> counts.replicaReads)).isGreaterThanOrEqualTo(1);
     }
 
     /**

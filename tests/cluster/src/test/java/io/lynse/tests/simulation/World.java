@@ -42,6 +42,7 @@ public final class World {
         long lostBranchReads; // reads at members that did not know of a forced promotion
         long leasesReleased; // because another coordinator could reach more nodes
         long staleReads; // default reads at a deposed primary, a documented exception
+        long replicaReads; // confirmed reads that a replica served
         long unconfirmedReads; // reads marked as unconfirmed
         long staleUnconfirmedReads; // a subset of unconfirmedReads
         long corruptions;
