@@ -1,0 +1,146 @@
+package io.lynse.tests.simulation.reshard;
+
+import io.lynse.metadata.CollectionImage;
+import io.lynse.model.CollectionId;
+import io.lynse.tests.simulation.Violation;
+import io.lynse.tests.simulation.World;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Keeps the history of each key, whichever generation applied the writes, and checks against it.
+ */
+final class ReshardOracle {
+
+    /** The state of a key after one write. */
+    private static final class State {
+        final @Nullable Value value;
+        long acknowledgedAt = Long.MAX_VALUE;
+
+        State(@Nullable Value value) {
+            this.value = value;
+        }
+    }
+
+    private record CollectionKey(CollectionId origin, Key key) {}
+
+    private record WrittenKey(long write, Key key) {}
+
+    private final World world;
+    private final ModelMetadata metadata;
+    private final Map<CollectionKey, List<State>> histories = new HashMap<>();
+    private final Map<WrittenKey, State> applied = new HashMap<>();
+    private final Set<WrittenKey> refused = new HashSet<>();
+    private final Map<Long, CollectionId> firstGenerations = new HashMap<>();
+    private final Set<Long> retried = new HashSet<>();
+
+    ReshardOracle(World world, ModelMetadata metadata) {
+        this.world = world;
+        this.metadata = metadata;
+    }
+
+    void onStarted(Write write, CollectionImage collection) {
+        firstGenerations.put(write.number(), collection.id());
+    }
+
+    void onRetried(Write write) {
+        retried.add(write.number());
+    }
+
+    void onKeyRejected(Write write) {
+        if (!isRetriedAfterGracePeriod(write))
+            throw new Violation("a retry can reuse its key", write.toString());
+    }
+
+    /** A key protects a client's retry only until the first generation that it met is dropped. */
+    private boolean isRetriedAfterGracePeriod(Write write) {
+        CollectionId first = firstGenerations.get(write.number());
+        return retried.contains(write.number())
+                && metadata.image().collectionByOrigin(write.origin()).stream()
+                        .flatMap(collection -> collection.generations().stream())
+                        .noneMatch(generation -> generation.id().equals(first));
+    }
+
+    void onApplied(Write write, Key key, @Nullable Value old, @Nullable Value next) {
+        var written = new WrittenKey(write.number(), key);
+        var state = new State(next);
+        if (applied.putIfAbsent(written, state) != null && !isRetriedAfterGracePeriod(write))
+            throw new Violation("a write is applied at most once", write + " to " + key);
+        if (refused.contains(written))
+            throw new Violation("a refused write is never applied", write + " to " + key);
+        requireLatest(write.origin(), key, old);
+        history(write.origin(), key).add(state);
+    }
+
+    void onAcknowledged(Write write, List<Key> keys) {
+        for (Key key : keys) {
+            State state = applied.get(new WrittenKey(write.number(), key));
+            if (state == null)
+                throw new Violation("an acknowledged write was applied", write + " to " + key);
+            state.acknowledgedAt = Math.min(state.acknowledgedAt, world.now());
+        }
+    }
+
+    void onRefused(Write write, List<Key> keys) {
+        for (Key key : keys) {
+            var written = new WrittenKey(write.number(), key);
+            if (applied.containsKey(written))
+                throw new Violation("a refused write is never applied", write + " to " + key);
+            refused.add(written);
+        }
+    }
+
+    /** Checks that the contents of a generation reflect every applied write. */
+    void requireLatest(CollectionId origin, Map<Key, Value> contents) {
+        for (Key key : ModelClients.KEYS) requireLatest(origin, key, contents.get(key));
+    }
+
+    private void requireLatest(CollectionId origin, Key key, @Nullable Value actual) {
+        Value expected = history(origin, key).getLast().value;
+        if (Objects.equals(actual, expected)) return;
+        throw new Violation(
+                isVisible(actual) && !isVisible(expected)
+                        ? "no deleted row returns"
+                        : "no write is lost",
+                key + " is " + actual + " instead of " + expected);
+    }
+
+    /** Checks that each key reflects at least the writes that were acknowledged before a time. */
+    void requireAsOf(
+            String invariant,
+            CollectionId origin,
+            List<Key> keys,
+            Map<Key, Value> contents,
+            long time) {
+        for (Key key : keys) {
+            Value actual = contents.get(key);
+            for (State state : history(origin, key).reversed()) {
+                if (Objects.equals(state.value, actual)) break;
+                if (state.acknowledgedAt < time)
+                    throw new Violation(invariant, key + " is " + actual + ", not " + state.value);
+            }
+        }
+    }
+
+    private List<State> history(CollectionId origin, Key key) {
+        return histories.computeIfAbsent(
+                new CollectionKey(origin, key),
+                _ -> {
+                    var absent = new State(null);
+                    absent.acknowledgedAt = Long.MIN_VALUE;
+                    return new ArrayList<>(List.of(absent));
+                });
+    }
+
+    private static boolean isVisible(@Nullable Value value) {
+        return value != null && !value.deleted();
+    }
+}
