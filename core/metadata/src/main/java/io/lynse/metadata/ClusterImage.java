@@ -208,6 +208,8 @@ public record ClusterImage(
                                                                         ReplicaState.STALE))
                                                 .toList(),
                                         group.floorLsn())));
+        var recoveredCollections = new TreeMap<>(collections);
+        recoveredCollections.replaceAll((_, collection) -> ReshardingRules.recovered(collection));
         // If no coordinator ever took the lease, the recovered cluster needs none either.
         var vacantLease =
                 lease.epoch().equals(LeaseEpoch.NONE)
@@ -220,7 +222,7 @@ public record ClusterImage(
                 bucketCount,
                 durability,
                 databases,
-                collections,
+                recoveredCollections,
                 staleGroups,
                 nextCollectionId + RECOVERY_GAP,
                 vacantLease,

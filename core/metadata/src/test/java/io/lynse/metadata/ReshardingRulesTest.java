@@ -80,7 +80,7 @@ class ReshardingRulesTest {
     @CsvSource({
         "COPYING,    COPYING SEALING CANCELLING SWITCHED",
         "SEALING,    COPYING SEALING CANCELLING SWITCHED",
-        "CANCELLING, ''",
+        "CANCELLING, CANCELLING",
         "SWITCHED,   UPLOADED",
         "UPLOADED,   ''"
     })
@@ -102,6 +102,16 @@ class ReshardingRulesTest {
         assertThat(resharding(advanced).version()).isGreaterThan(resharding(sealing).version());
         assertThat(error(advanced, advance(sealing, SWITCHED)))
                 .isInstanceOf(LynseError.Conflict.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COPYING", "SEALING"})
+    void afterARecoveryOnlyACheckedReshardingCanBeCancelled(Phase phase) {
+        ClusterImage recovered = in(phase).recovered();
+        assertThat(error(recovered, advance(recovered, Phase.CANCELLING)))
+                .isInstanceOf(LynseError.Conflict.class);
+        ClusterImage checked = after(recovered, advance(recovered, COPYING));
+        assertThat(accepts(checked, advance(checked, Phase.CANCELLING))).isTrue();
     }
 
     @Test
