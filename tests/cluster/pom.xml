@@ -83,7 +83,7 @@
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
         <lynse.test.jit/>
-        <test>SimulationPropertyTest,HostSimulationPropertyTest,BucketSimulationPropertyTest,MembershipSimulationPropertyTest,RetentionSimulationPropertyTest</test>
+        <test>SimulationPropertyTest,HostSimulationPropertyTest,BucketSimulationPropertyTest,MembershipSimulationPropertyTest,RetentionSimulationPropertyTest,ReshardSimulationPropertyTest</test>
       </properties>
     </profile>
     <!-- mvn -Plinearizability -Dlynse.seeds=10 -Dlynse.seed=1 verify -->

@@ -86,14 +86,37 @@ public final class ReshardingRules {
                             switch (running.phase()) {
                                 case COPYING, SEALING -> next != Phase.UPLOADED;
                                 case SWITCHED -> next == Phase.UPLOADED;
-                                case CANCELLING, UPLOADED -> false;
+                                case CANCELLING -> next == Phase.CANCELLING;
+                                case UPLOADED -> false;
                             };
                     if (!allowed) return wrongPhase(collection);
+                    if (next == Phase.CANCELLING && mayHaveLostSwitch(image, running)) {
+                        return conflict(
+                                "the resharding of collection %s may have switched before the metadata was recovered or restored; start its shard groups, and retry"
+                                        .formatted(collection.name()));
+                    }
                     boolean switched = next == Phase.SWITCHED || next == Phase.UPLOADED;
                     return changed(
                             collection,
                             running.in(next, switched ? running.version() : image.metaEpoch() + 1));
                 });
+    }
+
+    /**
+     * Returns whether no run has checked the groups since a recovery. A cancellation could then
+     * drop a target that has acknowledged writes.
+     */
+    private static boolean mayHaveLostSwitch(ClusterImage image, Resharding running) {
+        return running.phase() == Phase.SEALING
+                && image.metaEpoch() - running.version() >= ClusterImage.RECOVERY_GAP;
+    }
+
+    /** Returns the collection after a recovery. The lost changes may have sealed the source. */
+    static CollectionImage recovered(CollectionImage collection) {
+        Resharding running = collection.resharding();
+        return running != null && running.phase() == Phase.COPYING
+                ? collection.withResharding(running.in(Phase.SEALING, running.version()))
+                : collection;
     }
 
     static Decision finish(ClusterImage image, Command.FinishResharding command) {

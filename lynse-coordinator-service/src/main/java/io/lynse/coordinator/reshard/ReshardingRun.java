@@ -263,12 +263,17 @@ public final class ReshardingRun {
                 });
     }
 
+    /** Takes a new version, because restored groups can be ahead of the metadata. */
     private Step cancel() {
         stage = Stage.CANCELLING;
-        return new Step.Create(
-                sources,
-                new CollectionAccess(Mode.OPEN, initial.version()),
-                () -> finish(initial.version(), targets));
+        return advance(
+                initial.version(),
+                Phase.CANCELLING,
+                cancelling ->
+                        new Step.Create(
+                                sources,
+                                new CollectionAccess(Mode.OPEN, cancelling.version()),
+                                () -> finish(cancelling.version(), targets)));
     }
 
     /** If the drop fails, the reconciliation of the catalogs completes it. */

@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation.bugs;
 
+import io.lynse.coordinator.reshard.Step;
 import io.lynse.metadata.Durability;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.Simulation;
@@ -8,6 +9,8 @@ import io.lynse.tests.simulation.bucket.BucketSimulation;
 import io.lynse.tests.simulation.hosts.HostSimulation;
 import io.lynse.tests.simulation.membership.MembershipBug;
 import io.lynse.tests.simulation.membership.MembershipSimulation;
+import io.lynse.tests.simulation.reshard.ReshardBug;
+import io.lynse.tests.simulation.reshard.ReshardSimulation;
 import io.lynse.tests.simulation.retention.RetentionBug;
 import io.lynse.tests.simulation.retention.RetentionSimulation;
 
@@ -118,6 +121,26 @@ final class PlantedBugs {
         ALL.put("drillSupersedesSource", BucketBugs.DrillSupersedesSource::new);
         ALL.put("cloneKeepsClaim", BucketBugs.CloneKeepsClaim::new);
         ALL.put("lostObjectStopsUploads", BucketBugs.LostObjectStopsUploads::new);
+        ALL.put("sourceNotSealed", ReshardBugs.SourceNotSealed::new);
+        ALL.put("noDrain", ReshardBugs.NoDrain::new);
+        ALL.put("accessNotFenced", ReshardBugs.AccessNotFenced::new);
+        ALL.put("sealBeforeDeduplication", ReshardBugs.SealBeforeDeduplication::new);
+        ALL.put("listStartedLate", ReshardBugs.ListStartedLate::new);
+        ALL.put("restartIgnored", ReshardBugs.RestartIgnored::new);
+        ALL.put("copiesNotFenced", ReshardBugs.CopiesNotFenced::new);
+        ALL.put("removalsNotCopied", ReshardBugs.RemovalsNotCopied::new);
+        ALL.put("tombstonesNotCopied", ReshardBugs.TombstonesNotCopied::new);
+        ALL.put("noRetire", ReshardBugs.NoRetire::new);
+        ALL.put("wholeRequestRepeated", ReshardBugs.WholeRequestRepeated::new);
+        ALL.put("resendOnEarlyRejection", ReshardBugs.ResendOnEarlyRejection::new);
+        ALL.put("retrySkipsSource", ReshardBugs.RetrySkipsSource::new);
+        ALL.put(
+                "dropBeforeCheckpoints",
+                () -> new ReshardBugs.DropBeforeUpload(Step.UploadCheckpoints.class));
+        ALL.put("dropBeforeImage", () -> new ReshardBugs.DropBeforeUpload(Step.UploadImage.class));
+        ALL.put("imageShowsSwitch", ReshardBugs.ImageShowsSwitch::new);
+        ALL.put("backupSpansSwitch", ReshardBugs.BackupSpansSwitch::new);
+        ALL.put("cancelAfterRecovery", ReshardBugs.CancelAfterRecovery::new);
     }
 
     /** Runs one seed with the named bug, in the simulation that covers the bug. */
@@ -131,6 +154,8 @@ final class PlantedBugs {
             MembershipSimulation.run(seed, membershipBug, false);
         } else if (bug instanceof BucketBug bucketBug) {
             BucketSimulation.run(seed, bucketBug, false);
+        } else if (bug instanceof ReshardBug reshardBug) {
+            ReshardSimulation.run(seed, reshardBug, false);
         } else {
             Simulation.run(seed, bug, false);
         }

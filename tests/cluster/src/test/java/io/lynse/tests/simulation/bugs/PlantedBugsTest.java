@@ -158,7 +158,31 @@ class PlantedBugsTest {
                             7,
                             "a restore of the newest state ignores no history"),
                     arguments("cloneKeepsClaim", 4, "no clone replaces a restore point"),
-                    arguments("lostObjectStopsUploads", 6, "uploads and sweeps catch up"));
+                    arguments("lostObjectStopsUploads", 6, "uploads and sweeps catch up"),
+                    arguments("sourceNotSealed", 1, "no write is lost"),
+                    arguments("noDrain", 1, "the checksums of both generations match"),
+                    arguments("accessNotFenced", 7, "no deleted row returns"),
+                    arguments("sealBeforeDeduplication", 1, "a write is applied at most once"),
+                    arguments("listStartedLate", 1, "the checksums of both generations match"),
+                    arguments("restartIgnored", 2, "the checksums of both generations match"),
+                    arguments("copiesNotFenced", 9, "no write is lost"),
+                    arguments("removalsNotCopied", 2, "no deleted row returns"),
+                    arguments("tombstonesNotCopied", 1, "no deleted row returns"),
+                    arguments("noRetire", 55, "a read sees every acknowledged write"),
+                    arguments("wholeRequestRepeated", 1, "a write is applied at most once"),
+                    arguments("resendOnEarlyRejection", 33, "a write is applied at most once"),
+                    arguments("retrySkipsSource", 1, "a write is applied at most once"),
+                    arguments("dropBeforeCheckpoints", 5, "a restore gives one whole collection"),
+                    arguments(
+                            "dropBeforeImage",
+                            10,
+                            "after a restore, the collection accepts writes again"),
+                    arguments("imageShowsSwitch", 7, "a restore gives one whole collection"),
+                    arguments("backupSpansSwitch", 34, "a backup gives one whole collection"),
+                    arguments(
+                            "cancelAfterRecovery",
+                            4,
+                            "a metadata recovery gives one whole collection"));
 
     @Test
     void everyPlantedBugHasASeed() {
