@@ -79,7 +79,9 @@ class ReadOptionsIT {
     @FieldSource("JSON")
     void json(String path, String fields) {
         assertReadOptions(
-                server.json(path, "{" + C + "," + fields + "}"), Consistency.DEFAULT, From.PRIMARY);
+                server.json(path, "{" + C + "," + fields + "}"),
+                Consistency.DEFAULT,
+                From.UNSPECIFIED);
         assertReadOptions(
                 server.json(
                         path,
@@ -121,7 +123,7 @@ class ReadOptionsIT {
     @ParameterizedTest(name = "{0}")
     @FieldSource("BINARY")
     void binary(String path, boolean post) {
-        assertReadOptions(send(path, post), Consistency.DEFAULT, From.PRIMARY);
+        assertReadOptions(send(path, post), Consistency.DEFAULT, From.UNSPECIFIED);
         assertReadOptions(
                 send(path + "&consistency=strong&read_from=any", post),
                 Consistency.STRONG,

@@ -6,6 +6,7 @@ import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.route.ReadOptions;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.memory.RequestMemory;
@@ -69,6 +70,8 @@ final class LokiRequest {
         String encoded = Objects.requireNonNullElse(http.getQueryString(), "");
         if (http.getMethod().equals("POST")) encoded += "&" + readForm(http);
         var request = new LokiRequest(encoded, BodyFilter.memory(http), Instant.now());
+        RunningQuery.readFrom(
+                ReadOptions.from(http, request.parameters.textOrNull(ReadOptions.READ_FROM)));
         String selector = request.text("query", request.text("match[]", ""));
         if (!selector.isEmpty()) RunningQuery.describe(QueryDetails.ofText(selector));
         return request;

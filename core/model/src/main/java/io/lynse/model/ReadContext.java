@@ -1,11 +1,15 @@
 package io.lynse.model;
 
+import io.lynse.model.cluster.ShardGroupId;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -33,8 +37,18 @@ public final class ReadContext {
         /**
          * Any in-sync member, which spreads the load. A replica confirms the read with the primary.
          */
-        ANY
+        ANY,
+        /** The client did not choose, so the coordinator's setting applies. */
+        UNSPECIFIED
     }
+
+    /**
+     * The latest call of this request to a shard group.
+     *
+     * @param member the address of the member that served it
+     * @param searchKey identifies the approximate search that ran on the member, or null
+     */
+    public record LastRead(String member, @Nullable Integer searchKey) {}
 
     private final Consistency consistency;
     private final From from;
@@ -42,6 +56,9 @@ public final class ReadContext {
 
     private final boolean allowsPartial;
     private final AtomicReference<@Nullable Coverage> coverage = new AtomicReference<>();
+
+    private final Map<ShardGroupId, LastRead> lastReads = new ConcurrentHashMap<>();
+    private volatile boolean laterPage;
 
     /**
      * The shard groups that a search covered.
@@ -73,7 +90,10 @@ public final class ReadContext {
         this.from = from;
     }
 
-    /** Returns the context of a request without read options. */
+    /**
+     * Returns the context of the server's own reads, such as those that decide a write or a
+     * deletion. They go to the primary, which orders the writes.
+     */
     public static ReadContext defaults() {
         return new ReadContext(Consistency.DEFAULT, From.PRIMARY);
     }
@@ -101,6 +121,29 @@ public final class ReadContext {
 
     public From from() {
         return from;
+    }
+
+    /**
+     * Records how many hits the request skips. A later page of an approximate search must run on
+     * the member that served the first page.
+     *
+     * @return this context
+     */
+    public ReadContext skipping(long offset) {
+        laterPage = offset != 0;
+        return this;
+    }
+
+    public boolean isLaterPage() {
+        return laterPage;
+    }
+
+    public @Nullable LastRead lastRead(ShardGroupId group) {
+        return lastReads.get(group);
+    }
+
+    public void recordRead(ShardGroupId group, LastRead read) {
+        lastReads.put(group, read);
     }
 
     /**

@@ -26,5 +26,8 @@ record ReadMetrics(ReadCounts reads) implements MeterBinder {
         FunctionCounter.builder("lynse.reads.retried", reads, ReadCounts::retries)
                 .description("retries of shard group reads")
                 .register(registry);
+        FunctionCounter.builder("lynse.reads.hedged", reads, ReadCounts::hedges)
+                .description("late shard group reads that were also sent to a second member")
+                .register(registry);
     }
 }

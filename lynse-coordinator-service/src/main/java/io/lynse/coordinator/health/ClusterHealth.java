@@ -6,12 +6,18 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.CollectionId;
+import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.cluster.UploadReport;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,6 +28,10 @@ import java.util.function.Supplier;
  */
 public final class ClusterHealth {
 
+    /** A read on a replica waits until the replica has applied all committed entries. */
+    private static final Duration READ_LAG_MAX = Duration.ofMillis(500);
+
+    private final Set<String> lagging = ConcurrentHashMap.newKeySet();
     private final Map<String, NodeStatus> nodes = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, GroupStatus> groups = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, ReplicationLag> lags = new ConcurrentHashMap<>();
@@ -62,6 +72,36 @@ public final class ClusterHealth {
         if (report.canServeAsPrimary() && status.member().equals(group.primary())) {
             lag.recordPrimary(report.lastLsn(), nanos);
         }
+        if (lag.timeBehind(report.committedLsn(), nanos).compareTo(READ_LAG_MAX) > 0) {
+            lagging.add(status.member().uri());
+        } else {
+            lagging.remove(status.member().uri());
+        }
+    }
+
+    /**
+     * Returns whether the last probes show that an in-sync member can serve a read promptly.
+     *
+     * @param index the collection whose vector index the read needs, or null
+     */
+    public boolean isReadyForReads(
+            ShardGroupImage group, MemberImage member, @Nullable CollectionId index) {
+        NodeStatus status = nodes.get(member.uri());
+        NodeReport report = status == null || !status.isHealthy() ? null : status.report();
+        if (report == null
+                || report.draining()
+                || report.integrity() != DataIntegrity.INTACT
+                || (index != null && report.coldCollections().contains(index.value()))) {
+            return false;
+        }
+        // The primary does not confirm the reads of a replica whose rows differ. A replica of an
+        // older release may reject a read that the primary supports.
+        return member.equals(group.primary())
+                || !(report.unverified()
+                        || report.formatLevel() < formatLevel(group.primary().uri()).orElse(0)
+                        || report.rebuild() != null
+                        || lagging.contains(member.uri())
+                        || hasChecksumMismatch(group, member.uri()));
     }
 
     public void put(GroupStatus status) {
@@ -71,6 +111,7 @@ public final class ClusterHealth {
     /** Discards the status of every member whose URI matches. */
     void removeNodesIf(Predicate<String> uris) {
         nodes.keySet().removeIf(uris);
+        lagging.removeIf(uris);
         formatLevels.keySet().removeIf(uris);
         lastUploads.keySet().removeIf(uris);
     }

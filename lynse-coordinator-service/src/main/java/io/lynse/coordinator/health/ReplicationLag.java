@@ -62,12 +62,16 @@ final class ReplicationLag {
         Lsn position = members.get(member);
         if (position == null || samples.isEmpty()) return Optional.empty();
         long entries = Math.max(0, samples.getLast().lsn().value() - position.value());
-        Duration time =
-                samples.stream()
-                        .filter(sample -> sample.lsn().compareTo(position) > 0)
-                        .findFirst()
-                        .map(sample -> Duration.ofNanos(Math.max(0, nanos - sample.nanos())))
-                        .orElse(Duration.ZERO);
-        return Optional.of(new MemberLag(entries, time));
+        return Optional.of(new MemberLag(entries, timeBehind(position, nanos)));
+    }
+
+    /** Returns the time since the primary was first seen with an entry after this position. */
+    synchronized Duration timeBehind(Lsn position, long nanos) {
+        Duration time = Duration.ZERO;
+        for (Sample sample : samples.reversed()) {
+            if (sample.lsn().compareTo(position) <= 0) break;
+            time = Duration.ofNanos(Math.max(0, nanos - sample.nanos()));
+        }
+        return time;
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.coordinator.routing;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.ReadAttempts.Next;
 import io.lynse.coordinator.routing.ReadAttempts.Requirement;
+import io.lynse.coordinator.routing.ReadBalancer.Route;
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ReadFence;
@@ -14,14 +15,19 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
-import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
-/** Runs the retry loop of a read from one group. {@link ReadAttempts} makes the decisions. */
+import java.time.Duration;
+
+/**
+ * Runs the retry loop of a read from one group. {@link MemberChoice} decides where the read starts,
+ * and {@link ReadAttempts} how it continues after a failure.
+ */
 final class GroupReads {
 
     /**
@@ -35,16 +41,20 @@ final class GroupReads {
     private final ImageRefresher refresher;
     private final RetryTimeouts timeouts;
     private final ReadCounts counts = new ReadCounts();
+    private final Hedges hedges = new Hedges(System::nanoTime, counts);
+    private final ReadBalancer balancer;
 
     GroupReads(
             NodeCaller caller,
             MetadataAuthority authority,
             ImageRefresher refresher,
-            RetryTimeouts timeouts) {
+            RetryTimeouts timeouts,
+            ReadRouting routing) {
         this.caller = caller;
         this.authority = authority;
         this.refresher = refresher;
         this.timeouts = timeouts;
+        this.balancer = new ReadBalancer(routing, caller.failureReports(), System::nanoTime);
     }
 
     /** One call to one node. */
@@ -64,24 +74,27 @@ final class GroupReads {
      */
     <T> T read(
             ShardGroupId id,
+            ReadKind kind,
             AttemptTimeouts attemptTimeout,
             ReadContext context,
             Deadline deadline,
             Attempt<T> attempt) {
         try (var request = caller.slowRequestLog().begin(id)) {
-            return read(id, attemptTimeout, context, deadline, attempt, request);
+            return read(id, kind, attemptTimeout, context, deadline, attempt, request);
         }
     }
 
     private <T> T read(
             ShardGroupId id,
+            ReadKind kind,
             AttemptTimeouts attemptTimeout,
             ReadContext context,
             Deadline deadline,
             Attempt<T> attempt,
             SlowRequestLog.Request request) {
         ClusterImage image = caller.image();
-        ReadAttempts attempts = initialAttempts(image.group(id), context);
+        Route route = balancer.route(image.group(id), kind, context);
+        ReadAttempts attempts = initialAttempts(image.group(id), context, route);
         var backoff = new Backoff();
         Epoch startEpoch = image.group(id).epoch();
         Deadline readDeadline = deadline.atMost(timeouts.reads());
@@ -94,6 +107,15 @@ final class GroupReads {
             ShardGroupImage group = image.group(id);
             Duration timeout =
                     attempts.isLastAttempt(group) ? attemptTimeout.last() : attemptTimeout.usual();
+            var calls =
+                    new MemberCalls<>(
+                            group,
+                            route,
+                            timeout,
+                            attemptTimeout.longRunning(),
+                            context.allowsPartial(),
+                            deadline,
+                            attempt);
             LynseError failure;
             MemberImage target = null;
             switch (attempts.next(group, this::isUnresponsive, refresher.noPromotionReason())) {
@@ -103,16 +125,12 @@ final class GroupReads {
                             attempts.requirement() == Requirement.STRONG
                                     ? ReadConsistency.STRONG
                                     : ReadConsistency.DEFAULT;
-                    switch (callMember(
-                            group,
-                            member,
-                            new ReadFence(id, epoch, required),
-                            timeout,
-                            attemptTimeout.longRunning(),
-                            context.allowsPartial(),
-                            deadline,
-                            attempt)) {
-                        case Outcome.Succeeded<T>(T result) -> {
+                    var fence = new ReadFence(id, epoch, required);
+                    switch (hasFailed
+                            ? calls.call(member, fence)
+                            : calls.callHedged(member, fence)) {
+                        case ReadOutcome.Succeeded<T>(T result, MemberImage served) -> {
+                            recordServed(group, route, served);
                             if (required == ReadConsistency.DEFAULT) {
                                 authority
                                         .quorumHealth()
@@ -123,25 +141,19 @@ final class GroupReads {
                             }
                             return result;
                         }
-                        case Outcome.Failed<T>(LynseError error) -> failure = error;
+                        case ReadOutcome.Failed<T>(LynseError error) -> failure = error;
                     }
                 }
                 case Next.ReadUnconfirmed(MemberImage member, Epoch epoch, String reason) -> {
                     target = member;
-                    switch (callMember(
-                            group,
-                            member,
-                            new ReadFence(id, epoch, ReadConsistency.UNCONFIRMED),
-                            timeout,
-                            attemptTimeout.longRunning(),
-                            context.allowsPartial(),
-                            deadline,
-                            attempt)) {
-                        case Outcome.Succeeded<T>(T result) -> {
+                    switch (calls.call(
+                            member, new ReadFence(id, epoch, ReadConsistency.UNCONFIRMED))) {
+                        case ReadOutcome.Succeeded<T>(T result, MemberImage served) -> {
+                            recordServed(group, route, served);
                             markUnconfirmed(context, "shard group " + id + ": " + reason);
                             return result;
                         }
-                        case Outcome.Failed<T>(LynseError error) -> failure = error;
+                        case ReadOutcome.Failed<T>(LynseError error) -> failure = error;
                     }
                 }
                 case Next.Wait() -> {
@@ -194,71 +206,132 @@ final class GroupReads {
         }
     }
 
-    private sealed interface Outcome<T> {
-        record Succeeded<T>(T result) implements Outcome<T> {}
-
-        record Failed<T>(LynseError error) implements Outcome<T> {}
+    private void recordServed(ShardGroupImage group, @Nullable Route route, MemberImage member) {
+        counts.recordServed(member.equals(group.primary()));
+        if (route != null) route.onServed(member);
     }
 
-    private <T> Outcome<T> callMember(
-            ShardGroupImage group,
-            MemberImage member,
-            ReadFence fence,
-            Duration attemptTimeout,
-            boolean longRunning,
-            boolean optional,
-            Deadline deadline,
-            Attempt<T> attempt) {
-        boolean isUnresponsive = isUnresponsive(member);
-        // Abandon the call early only if a responsive member becomes unresponsive and another
-        // member can be tried, or the caller can do without the group.
-        boolean replaceable =
-                !isUnresponsive
-                        && (optional
-                                || (fence.consistency() != ReadConsistency.STRONG
-                                        && group.activeMembers().size() > 1));
-        boolean shortened = isUnresponsive && (optional || group.activeMembers().size() > 1);
-        Deadline attemptDeadline =
-                deadline.atMost(
-                        shortened && attemptTimeout.compareTo(UNRESPONSIVE_TIMEOUT) > 0
-                                ? UNRESPONSIVE_TIMEOUT
-                                : attemptTimeout);
-        try {
-            T result =
-                    caller.call(
-                            new GroupFence(group.id(), fence.epoch()),
-                            member.uri(),
-                            replaceable ? Needs.ANY_MEMBER : Needs.THIS_MEMBER,
-                            longRunning,
+    /** Makes the calls of one attempt. */
+    private final class MemberCalls<T> {
+        private final ShardGroupImage group;
+        private final @Nullable Route route;
+        private final Duration timeout;
+        private final boolean longRunning;
+        private final boolean optional;
+        private final Deadline deadline;
+        private final Attempt<T> attempt;
+
+        MemberCalls(
+                ShardGroupImage group,
+                @Nullable Route route,
+                Duration timeout,
+                boolean longRunning,
+                boolean optional,
+                Deadline deadline,
+                Attempt<T> attempt) {
+            this.group = group;
+            this.route = route;
+            this.timeout = timeout;
+            this.longRunning = longRunning;
+            this.optional = optional;
+            this.deadline = deadline;
+            this.attempt = attempt;
+        }
+
+        ReadOutcome<T> call(MemberImage member, ReadFence fence) {
+            return unlessCancelled(measure(member, fence, deadline.control(), true));
+        }
+
+        /** Also calls a second member if the route has one, and the first member is late. */
+        ReadOutcome<T> callHedged(MemberImage member, ReadFence fence) {
+            MemberImage second = route == null ? null : route.hedge();
+            if (route == null || second == null || second.equals(member))
+                return call(member, fence);
+            long delayNanos = route.hedgeDelayNanos();
+            if (delayNanos == 0) return call(member, fence);
+            return unlessCancelled(
+                    hedges.run(
+                            route.workload(),
+                            delayNanos,
                             deadline.control(),
-                            node -> attempt.run(node, fence, attemptDeadline));
-            counts.recordServed(member.equals(group.primary()));
-            return new Outcome.Succeeded<>(result);
-        } catch (LynseException failed) {
-            // A cancelled call says nothing about the member, and is not retried.
+                            control -> measure(member, fence, control, true),
+                            control -> measure(second, fence, control, false)));
+        }
+
+        /** A cancelled query is not retried. */
+        private ReadOutcome<T> unlessCancelled(ReadOutcome<T> outcome) {
             LynseError cancellation = deadline.control().reason();
-            if (cancellation != null) throw new LynseException(cancellation, failed);
-            caller.reportFailure(group.id(), member.uri(), failed.error());
-            // With a shortened timeout, a missed deadline means that the node is unavailable, not
-            // slow.
-            boolean hitShortTimeout =
-                    shortened && failed.error() instanceof LynseError.DeadlineExceeded;
-            return new Outcome.Failed<>(
-                    hitShortTimeout
-                            ? new LynseError.Unavailable(
-                                    failed.error().message(), UNRESPONSIVE_TIMEOUT)
-                            : failed.error());
+            if (cancellation != null && outcome instanceof ReadOutcome.Failed)
+                throw new LynseException(cancellation);
+            return outcome;
+        }
+
+        private ReadOutcome<T> measure(
+                MemberImage member, ReadFence fence, QueryControl control, boolean isFirst) {
+            if (route == null) return send(member, fence, control);
+            try (ReadBalancer.Call call = route.begin(member)) {
+                ReadOutcome<T> outcome = send(member, fence, control);
+                if (!(outcome instanceof ReadOutcome.Failed<T>(LynseError error))) {
+                    call.recordSuccess();
+                } else if (!control.isCancelled()) {
+                    if (ReadAttempts.isFailureOfMember(error)) call.recordFailure();
+                } else if (isFirst && !deadline.control().isCancelled()) {
+                    call.recordOvertaken();
+                }
+                return outcome;
+            }
+        }
+
+        private ReadOutcome<T> send(MemberImage member, ReadFence fence, QueryControl control) {
+            boolean isUnresponsive = isUnresponsive(member);
+            // Abandon the call early only if a responsive member becomes unresponsive and another
+            // member can be tried, or the caller can do without the group.
+            boolean replaceable =
+                    !isUnresponsive
+                            && (optional
+                                    || (fence.consistency() != ReadConsistency.STRONG
+                                            && group.activeMembers().size() > 1));
+            boolean shortened = isUnresponsive && (optional || group.activeMembers().size() > 1);
+            Deadline attemptDeadline =
+                    deadline.atMost(
+                            shortened && timeout.compareTo(UNRESPONSIVE_TIMEOUT) > 0
+                                    ? UNRESPONSIVE_TIMEOUT
+                                    : timeout);
+            try {
+                T result =
+                        caller.call(
+                                new GroupFence(group.id(), fence.epoch()),
+                                member.uri(),
+                                replaceable ? Needs.ANY_MEMBER : Needs.THIS_MEMBER,
+                                longRunning,
+                                control,
+                                node -> attempt.run(node, fence, attemptDeadline));
+                return new ReadOutcome.Succeeded<>(result, member);
+            } catch (LynseException failed) {
+                // A cancelled call says nothing about the member.
+                if (control.isCancelled()) return new ReadOutcome.Failed<>(failed.error());
+                caller.reportFailure(group.id(), member.uri(), failed.error());
+                // With a shortened timeout, a missed deadline means that the node is unavailable,
+                // not slow.
+                boolean hitShortTimeout =
+                        shortened && failed.error() instanceof LynseError.DeadlineExceeded;
+                return new ReadOutcome.Failed<>(
+                        hitShortTimeout
+                                ? new LynseError.Unavailable(
+                                        failed.error().message(), UNRESPONSIVE_TIMEOUT)
+                                : failed.error());
+            }
         }
     }
 
-    private static ReadAttempts initialAttempts(ShardGroupImage group, ReadContext context) {
+    private static ReadAttempts initialAttempts(
+            ShardGroupImage group, ReadContext context, @Nullable Route route) {
         if (context.consistency() == ReadContext.Consistency.STRONG) {
             return ReadAttempts.first(Requirement.STRONG, 0);
         }
-        boolean spread = context.from() == ReadContext.From.ANY;
         return ReadAttempts.first(
                 Requirement.CONFIRMED,
-                spread ? ThreadLocalRandom.current().nextInt(group.activeMembers().size()) : 0);
+                route == null ? 0 : group.activeMembers().indexOf(route.first()));
     }
 
     private boolean isUnresponsive(MemberImage member) {

@@ -135,6 +135,20 @@ public record ReadAttempts(
         };
     }
 
+    /** Returns whether the next read should avoid the member that returned this error. */
+    static boolean isFailureOfMember(LynseError failure) {
+        return switch (failure) {
+            case LynseError.NotPrimary _,
+                    LynseError.StaleEpoch _,
+                    LynseError.Unavailable _,
+                    LynseError.Overloaded _,
+                    LynseError.Internal _,
+                    LynseError.DeadlineExceeded _ ->
+                    true;
+            default -> false;
+        };
+    }
+
     /** Returns whether a timeout of the next attempt would end the read. */
     public boolean isLastAttempt(ShardGroupImage group) {
         return failed + 1 >= maxTimeouts(group);

@@ -9,6 +9,7 @@ public final class ReadCounts {
     private final LongAdder byReplica = new LongAdder();
     private final LongAdder unconfirmed = new LongAdder();
     private final LongAdder retried = new LongAdder();
+    private final LongAdder hedged = new LongAdder();
 
     void recordServed(boolean isPrimary) {
         (isPrimary ? byPrimary : byReplica).increment();
@@ -20,6 +21,10 @@ public final class ReadCounts {
 
     void retried() {
         retried.increment();
+    }
+
+    void hedged() {
+        hedged.increment();
     }
 
     public long byPrimary() {
@@ -38,5 +43,10 @@ public final class ReadCounts {
     /** Returns the number of attempts after the first, over all reads. */
     public long retries() {
         return retried.sum();
+    }
+
+    /** Returns the number of late reads that were also sent to a second member. */
+    public long hedges() {
+        return hedged.sum();
     }
 }

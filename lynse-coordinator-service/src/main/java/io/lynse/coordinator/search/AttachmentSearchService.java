@@ -4,6 +4,7 @@ import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.merge.TopK;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.shardclient.GroupHits;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -68,7 +69,12 @@ public final class AttachmentSearchService {
         }
         var effective = new Query(query.vector(), query.options().withMetric(field.metric()));
         List<GroupHits> found =
-                new Search(collection, memory, context, deadline)
+                new Search(
+                                collection,
+                                SearchService.kind(collection, field.indexMode(), query, 1),
+                                memory,
+                                context,
+                                deadline)
                         .onAllGroups(
                                 (node, fence, attempt) -> {
                                     try {
@@ -122,7 +128,8 @@ public final class AttachmentSearchService {
             RequestMemory memory,
             ReadContext context,
             Deadline deadline) {
-        var search = new Search(collection, memory, context, deadline);
+        var search =
+                new Search(collection, ReadKind.search(options.k()), memory, context, deadline);
         if (weighting == SparseWeighting.NONE) {
             return searchSparse(search, collection.table().groups(), field, query, options);
         }
@@ -143,7 +150,10 @@ public final class AttachmentSearchService {
             Deadline deadline) {
         return applyIdf(
                 sparseStatistics(
-                        new Search(collection, memory, context, deadline), field, query, corpus),
+                        new Search(collection, ReadKind.search(0), memory, context, deadline),
+                        field,
+                        query,
+                        corpus),
                 query);
     }
 
@@ -206,7 +216,7 @@ public final class AttachmentSearchService {
             RequestMemory memory,
             ReadContext context,
             Deadline deadline) {
-        var search = new Search(collection, memory, context, deadline);
+        var search = new Search(collection, ReadKind.search(query.k()), memory, context, deadline);
         if (query.needsAnalysis()) {
             for (ShardGroupId group : collection.table().groups()) {
                 gate.requireForReads(FormatLevel.LOG_LIFECYCLE, group);
@@ -254,16 +264,19 @@ public final class AttachmentSearchService {
     /** The parameters that all calls of one search share. */
     private final class Search {
         private final CollectionImage collection;
+        private final ReadKind kind;
         private final RequestMemory memory;
         private final ReadContext context;
         private final Deadline deadline;
 
         Search(
                 CollectionImage collection,
+                ReadKind kind,
                 RequestMemory memory,
                 ReadContext context,
                 Deadline deadline) {
             this.collection = collection;
+            this.kind = kind;
             this.memory = memory;
             this.context = context;
             this.deadline = deadline;
@@ -289,7 +302,7 @@ public final class AttachmentSearchService {
                                 return memory.whileRetained(
                                         () ->
                                                 groups.read(
-                                                        group, TIMEOUTS, context, deadline,
+                                                        group, kind, TIMEOUTS, context, deadline,
                                                         attempt));
                             });
             return GroupResponses.of(targets, results, context.allowsPartial(), deadline.control())

@@ -3,6 +3,7 @@ package io.lynse.coordinator.search;
 import io.lynse.coordinator.merge.RowsMerge;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.error.LynseError;
@@ -172,7 +173,6 @@ public final class ReadService {
                 RowPartition.of(params.collection, distinct).stream()
                         .flatMap(part -> splitBySize(part, distinct))
                         .toList();
-        long start = System.nanoTime();
         List<Rows> found =
                 groups.allOrThrow(
                         parts,
@@ -181,20 +181,6 @@ public final class ReadService {
                                         part.group(),
                                         new RowSelection.ById(distinct.pick(part.rows())),
                                         params));
-        if (ids.size() == 1) {
-            groups.mirrorRead(
-                    parts.getFirst().group(),
-                    Duration.ofNanos(System.nanoTime() - start),
-                    (node, fence, attempt) ->
-                            node.readRows(
-                                    fence,
-                                    params.collection.id(),
-                                    new RowSelection.ById(distinct),
-                                    params.withVectors,
-                                    false,
-                                    RequestMemory.unbounded(),
-                                    attempt));
-        }
         return switch (RowsMerge.byIds(found, ids, params.memory)) {
             case RowsMerge.Lookup.All(Rows rows) -> rows;
             case RowsMerge.Lookup.Missing(RowId id) -> throw missing(id);
@@ -247,6 +233,9 @@ public final class ReadService {
                 () ->
                         groups.read(
                                 group,
+                                selection instanceof RowSelection.ById(Ids ids)
+                                        ? ReadKind.lookup(ids.size())
+                                        : ReadKind.BULK,
                                 timeouts,
                                 params.context,
                                 params.deadline,
@@ -285,6 +274,7 @@ public final class ReadService {
                 group ->
                         groups.read(
                                 group,
+                                withFieldNames ? ReadKind.BULK : ReadKind.lookup(0),
                                 withFieldNames ? SCAN_TIMEOUTS : LOOKUP_TIMEOUTS,
                                 context,
                                 deadline,

@@ -3,6 +3,7 @@ package io.lynse.coordinator.search;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.merge.TopK;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -132,6 +133,7 @@ public final class ScoreService {
         gate.requireForReads(hasFallback ? FormatLevel.ROW_CHANGES : FormatLevel.SCORERS, group);
         return groups.read(
                 group,
+                ReadKind.search(request.k()),
                 ReadService.FILTERED_TIMEOUTS,
                 context,
                 deadline,

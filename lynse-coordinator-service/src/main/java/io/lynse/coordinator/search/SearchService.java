@@ -4,6 +4,7 @@ import io.lynse.compute.TimeSlice;
 import io.lynse.coordinator.merge.TopK;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.shardclient.GroupHits;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -16,6 +17,9 @@ import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.index.IndexMode;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +37,6 @@ public final class SearchService {
 
     /** Extra time for each query of a batch, sized for ten million rows per group. */
     private static final Duration TIMEOUT_PER_QUERY = Duration.ofMillis(20);
-
-    private static final int MIRRORED_HITS_MAX = 1000;
 
     private final GroupCalls groups;
 
@@ -67,30 +69,16 @@ public final class SearchService {
         requireDimension(collection, query.vector().length);
         var effective =
                 new Query(query.vector(), query.options().withMetric(collection.info().metric()));
-        long start = System.nanoTime();
         List<GroupHits> groupHits =
                 searchAllGroups(
                         collection,
+                        kind(collection, collection.info().indexMode(), effective, 1),
                         timeouts(effective.options()),
                         memory,
                         context,
                         deadline,
                         (node, fence, attempt) ->
                                 node.search(fence, collection.id(), effective, memory, attempt));
-        if (effective.options().k() <= MIRRORED_HITS_MAX) {
-            // No fields, because a mirrored result has no memory budget.
-            var withoutFields = new Query(effective.vector(), effective.options().withoutFields());
-            groups.mirrorSearch(
-                    collection.table().groups(),
-                    Duration.ofNanos(System.nanoTime() - start),
-                    (node, fence, attempt) ->
-                            node.search(
-                                    fence,
-                                    collection.id(),
-                                    withoutFields,
-                                    RequestMemory.unbounded(),
-                                    attempt));
-        }
         return merge(groupHits, 1, collection, query.options().k());
     }
 
@@ -124,6 +112,11 @@ public final class SearchService {
         List<GroupHits> groupHits =
                 searchAllGroups(
                         collection,
+                        kind(
+                                collection,
+                                collection.info().indexMode(),
+                                new Query(queries.row(0), options),
+                                queries.count()),
                         timeouts,
                         memory,
                         context,
@@ -139,6 +132,15 @@ public final class SearchService {
         return merge(groupHits, queries.count(), collection, options.k());
     }
 
+    /** Returns the kind of a search, or of a batch that starts with this query. */
+    static ReadKind kind(
+            CollectionImage collection, @Nullable IndexMode index, Query first, int queries) {
+        ReadKind kind = ReadKind.search((long) queries * first.options().k());
+        return index != null && index.approximate() && first.options().allowsApproximation()
+                ? kind.approximatedFor(collection.id(), first.vector())
+                : kind;
+    }
+
     private static AttemptTimeouts timeouts(Query.Options options) {
         return options.where() == null && !options.exact()
                 ? SEARCH_TIMEOUTS
@@ -147,6 +149,7 @@ public final class SearchService {
 
     private List<GroupHits> searchAllGroups(
             CollectionImage collection,
+            ReadKind kind,
             AttemptTimeouts timeouts,
             RequestMemory memory,
             ReadContext context,
@@ -162,7 +165,7 @@ public final class SearchService {
                                 memory.whileRetained(
                                         () ->
                                                 groups.read(
-                                                        group, timeouts, context, deadline,
+                                                        group, kind, timeouts, context, deadline,
                                                         attempt)));
         return GroupResponses.of(targets, results, context.allowsPartial(), deadline.control())
                 .recordedIn(context, collection)

@@ -4,6 +4,7 @@ import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.merge.ScanMerge;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
@@ -93,6 +94,9 @@ record WholeRowRead(
                 () ->
                         groups.read(
                                 group,
+                                selection instanceof WholeRowRequest.ById(Ids ids)
+                                        ? ReadKind.lookup(ids.size())
+                                        : ReadKind.BULK,
                                 timeouts,
                                 context,
                                 deadline,

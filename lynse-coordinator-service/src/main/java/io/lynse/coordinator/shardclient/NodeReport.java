@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +52,7 @@ import java.util.stream.Collectors;
  * @param hasStreams whether it has ever stored a log event
  * @param uploads the state of its uploads, or null if it has no object store
  * @param memory the use of its memory plan, or empty if its version does not report it
+ * @param coldCollections the ids of the collections whose vector index it is building or loading
  */
 public record NodeReport(
         NodeId nodeId,
@@ -81,14 +83,16 @@ public record NodeReport(
         int formatLevel,
         boolean hasStreams,
         @Nullable UploadReport uploads,
-        List<MemoryUsage> memory) {
+        List<MemoryUsage> memory,
+        Set<Long> coldCollections) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
         memory = List.copyOf(memory);
+        coldCollections = Set.copyOf(coldCollections);
     }
 
-    static NodeReport of(ProbeReply reply) {
+    public static NodeReport of(ProbeReply reply) {
         return new NodeReport(
                 new NodeId(reply.getNodeId()),
                 reply.getVersion(),
@@ -123,6 +127,7 @@ public record NodeReport(
                 reply.getFormatLevel(),
                 reply.getHasStreams(),
                 reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null,
-                MemoryWire.usage(reply.getMemoryList()));
+                MemoryWire.usage(reply.getMemoryList()),
+                Set.copyOf(reply.getColdCollectionsList()));
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.coordinator.stream;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
@@ -10,15 +11,31 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.query.api.QueryShard;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/** Runs the requests of the query engine on one shard group, with retries on its other members. */
-record GroupQueryShard(ShardGroupId group, GroupCalls groups, BooleanSupplier hasStreams)
+/**
+ * Runs the requests of the query engine on one shard group, with retries on its other members.
+ *
+ * @param query the context that the calls of one client query share, or null to call the primary
+ */
+record GroupQueryShard(
+        ShardGroupId group,
+        GroupCalls groups,
+        BooleanSupplier hasStreams,
+        @Nullable ReadContext query)
         implements QueryShard {
     @Override
     public String name() {
         return group.value();
+    }
+
+    @Override
+    public QueryShard forQuery(ReadContext.From from) {
+        return new GroupQueryShard(
+                group, groups, hasStreams, new ReadContext(ReadContext.Consistency.DEFAULT, from));
     }
 
     @Override
@@ -32,9 +49,11 @@ record GroupQueryShard(ShardGroupId group, GroupCalls groups, BooleanSupplier ha
      */
     @Override
     public byte[] execute(byte[] request, LongConsumer reserve, Deadline deadline) {
-        ReadContext context = ReadContext.defaults();
-        byte[] response = read(request, context, reserve, deadline);
-        if (context.unconfirmed().isEmpty()) return response;
+        ReadContext context = query == null ? ReadContext.defaults() : query;
+        if (context.unconfirmed().isEmpty()) {
+            byte[] response = read(request, context, reserve, deadline);
+            if (context.unconfirmed().isEmpty()) return response;
+        }
         return read(
                 request,
                 new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY),
@@ -44,13 +63,15 @@ record GroupQueryShard(ShardGroupId group, GroupCalls groups, BooleanSupplier ha
 
     private byte[] read(
             byte[] request, ReadContext context, LongConsumer reserve, Deadline deadline) {
+        var download = new SingleDownload(reserve);
         return groups.read(
                 group,
+                ReadKind.EVENTS,
                 AttemptTimeouts.until(deadline),
                 context,
                 deadline,
                 (node, fence, attempt) ->
-                        node.queryEvents(fence, request, reserve, attempt)
+                        download.run(own -> node.queryEvents(fence, request, own, attempt))
                                 .orElseGet(() -> responseOfOldVersion(node)));
     }
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 class FailoverPolicyTest {
 
@@ -591,7 +592,8 @@ class FailoverPolicyTest {
                         FormatLevel.STREAMS,
                         false,
                         null,
-                        List.of()),
+                        List.of(),
+                        Set.of()),
                 new Epoch(7),
                 DETECTION);
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 class NodeStatusTest {
 
@@ -158,7 +159,8 @@ class NodeStatusTest {
                         FormatLevel.STREAMS,
                         false,
                         null,
-                        List.of()),
+                        List.of(),
+                        Set.of()),
                 "");
     }
 }

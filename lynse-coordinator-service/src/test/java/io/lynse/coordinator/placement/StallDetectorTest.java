@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 class StallDetectorTest {
     private final ModelCluster cluster = new ModelCluster(1, 3, "a", "b", "c");
@@ -65,7 +66,8 @@ class StallDetectorTest {
                         FormatLevel.STREAMS,
                         false,
                         null,
-                        List.of());
+                        List.of(),
+                        Set.of());
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ReadFence;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -109,7 +111,7 @@ class GroupReadsTest {
     }
 
     @Test
-    void defaultReadGoesToThePrimary() {
+    void serversOwnReadGoesToThePrimary() {
         ReadContext context = ReadContext.defaults();
         assertThat(read(context, _ -> "a", _ -> "b")).isEqualTo("a");
         assertThat(context.unconfirmed()).isEmpty();
@@ -151,10 +153,38 @@ class GroupReadsTest {
     @Test
     void readFromAnyUsesAllMembers() {
         var results = new HashSet<String>();
-        for (int i = 0; i < 200; i++) {
+        var deadline = Deadline.after(LONG);
+        // A pause of this JVM can make a member count as slow for a second.
+        while (results.size() < 2 && !deadline.passed()) {
             results.add(read(new ReadContext(Consistency.DEFAULT, From.ANY), _ -> "a", _ -> "b"));
         }
         assertThat(results).containsExactlyInAnyOrder("a", "b");
+    }
+
+    /** Without a hedge, a read on the hung member would never return. */
+    @Test
+    void hungMemberDelaysNoRead() {
+        while (calls.readCounts().byPrimary() < 10) lookUp(_ -> "b");
+        long before = calls.readCounts().hedges();
+        Node hung =
+                _ -> {
+                    var cancelled = new CompletableFuture<Boolean>();
+                    Context.current().addListener(_ -> cancelled.complete(true), Runnable::run);
+                    cancelled.join();
+                    return fails(UNAVAILABLE);
+                };
+        while (calls.readCounts().hedges() == before) assertThat(lookUp(hung)).isEqualTo("a");
+        assertThat(calls.readCounts().retries()).isZero();
+    }
+
+    private String lookUp(Node b) {
+        return calls.read(
+                SG0,
+                ReadKind.lookup(1),
+                AttemptTimeouts.fixed(LONG),
+                new ReadContext(Consistency.DEFAULT, From.UNSPECIFIED),
+                Deadline.after(LONG),
+                (node, fence, _) -> node.address().uri().equals(A.uri()) ? "a" : b.respond(fence));
     }
 
     @Test

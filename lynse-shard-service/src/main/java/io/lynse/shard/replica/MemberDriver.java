@@ -85,6 +85,7 @@ public final class MemberDriver implements AutoCloseable {
     private final GroupMetadata metadata;
     private final ReplicationSettings settings;
     private final LongSupplier nanos;
+    private final SharedConfirmations confirmations;
     private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
     private final ShutdownHandover shutdown;
     private volatile @Nullable Running running;
@@ -138,6 +139,7 @@ public final class MemberDriver implements AutoCloseable {
         this.metadata = metadata;
         this.settings = settings;
         this.nanos = nanos;
+        this.confirmations = new SharedConfirmations(nanos);
         this.shutdown = new ShutdownHandover(nanos);
     }
 
@@ -327,27 +329,24 @@ public final class MemberDriver implements AutoCloseable {
         if (consistency == Consistency.DEFAULT && canReadBeforePromotion(fence)) return;
         acquireRequestPermit();
         try {
-            var result = new CompletableFuture<RequestResult>();
-            // A strong read waits longer, because a dead replica must first be removed from the
-            // in-sync set.
-            Deadline wait =
-                    consistency == Consistency.STRONG
-                            ? deadline
-                            : deadline.atMost(READ_CONFIRMATION_TIMEOUT);
-            long deadlineNanos = nanos.getAsLong() + wait.remainingNanos();
-            current.loop()
-                    .execute(
-                            () ->
-                                    current.member()
-                                            .read(
-                                                    fence,
-                                                    consistency,
-                                                    deadlineNanos,
-                                                    result::complete,
-                                                    reason ->
-                                                            result.complete(
-                                                                    new RequestResult.Unknown(
-                                                                            reason))));
+            CompletableFuture<RequestResult> result;
+            if (consistency == Consistency.DEFAULT) {
+                result =
+                        confirmations.confirm(
+                                fence,
+                                shared ->
+                                        submitRead(
+                                                current,
+                                                fence,
+                                                consistency,
+                                                READ_CONFIRMATION_TIMEOUT.toNanos(),
+                                                shared));
+            } else {
+                // A strong read waits longer, because a dead replica must first be removed from
+                // the in-sync set.
+                result = new CompletableFuture<>();
+                submitRead(current, fence, consistency, deadline.remainingNanos(), result);
+            }
             // The core replies by its own deadline. This timeout covers a hung member, so that the
             // caller can try another one.
             switch (await(
@@ -366,6 +365,28 @@ public final class MemberDriver implements AutoCloseable {
         } finally {
             requestPermits.release();
         }
+    }
+
+    private void submitRead(
+            Running current,
+            Fence fence,
+            Consistency consistency,
+            long timeoutNanos,
+            CompletableFuture<RequestResult> result) {
+        long deadlineNanos = nanos.getAsLong() + timeoutNanos;
+        current.loop()
+                .execute(
+                        () ->
+                                current.member()
+                                        .read(
+                                                fence,
+                                                consistency,
+                                                deadlineNanos,
+                                                result::complete,
+                                                reason ->
+                                                        result.complete(
+                                                                new RequestResult.Unknown(
+                                                                        reason))));
     }
 
     /**

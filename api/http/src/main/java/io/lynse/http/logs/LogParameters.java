@@ -6,6 +6,7 @@ import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.route.ReadOptions;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.query.api.LogQuery;
@@ -73,6 +74,9 @@ public final class LogParameters {
                         BodyFilter.memory(request));
         var parameters = new LogParameters(body::raw, Instant.now());
         parameters.body = body;
+        if (parameters.has(ReadOptions.READ_FROM))
+            RunningQuery.readFrom(
+                    ReadOptions.from(request, parameters.text(ReadOptions.READ_FROM, "")));
         return parameters;
     }
 

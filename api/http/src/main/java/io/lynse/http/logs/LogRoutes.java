@@ -10,6 +10,7 @@ import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.RoutePath;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;
+import io.lynse.http.running.RunningQuery;
 import io.lynse.http.scope.CallerLookupTables;
 import io.lynse.http.scope.ScopedLookupTables;
 import io.lynse.maintenance.retention.ActiveLogSettings;
@@ -55,12 +56,13 @@ public class LogRoutes {
     @Primary
     LogQueries logQueries(
             @Qualifier("unscopedLogQueries") DistributedQueries all, RouteContext context) {
-        return all.scoped(
-                () -> Caller.scope().names(KeyScope.Kind.STREAM),
-                tables ->
-                        new CallerLookupTables(
-                                new ScopedLookupTables(tables, context.auditing()),
-                                Caller.binding()));
+        return all.readingFrom(RunningQuery::currentReadFrom)
+                .scoped(
+                        () -> Caller.scope().names(KeyScope.Kind.STREAM),
+                        tables ->
+                                new CallerLookupTables(
+                                        new ScopedLookupTables(tables, context.auditing()),
+                                        Caller.binding()));
     }
 
     @Bean

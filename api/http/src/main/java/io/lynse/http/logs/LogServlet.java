@@ -2,6 +2,8 @@ package io.lynse.http.logs;
 
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.LogErrors;
+import io.lynse.http.route.ReadOptions;
+import io.lynse.http.running.RunningQuery;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -34,6 +36,7 @@ final class LogServlet extends HttpServlet {
             return;
         }
         try {
+            RunningQuery.readFrom(ReadOptions.from(request, null));
             action.serve(request, response);
         } catch (IOException | RuntimeException failure) {
             HttpErrors.write(request, response, failure);

@@ -12,11 +12,12 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Parses the read options {@code consistency}, {@code read_from} and {@code allow_partial} from the
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 public final class ReadOptions {
 
     static final String CONSISTENCY = "consistency";
-    static final String READ_FROM = "read_from";
+    public static final String READ_FROM = "read_from";
     static final String ALLOW_PARTIAL = "allow_partial";
 
     /**
@@ -37,7 +38,35 @@ public final class ReadOptions {
     /** The header that names the shard groups that a partial result lacks. */
     static final String PARTIAL = "X-Lynse-Partial";
 
+    /** Replaces {@code read_from} for clients that can only add headers, such as those of gRPC. */
+    private static final String READ_FROM_HEADER = "X-Lynse-Read-From";
+
+    private static final List<From> FROM_VALUES = List.of(From.PRIMARY, From.ANY);
+
     private ReadOptions() {}
+
+    /**
+     * Parses {@code read_from} for the Qdrant, Loki and log APIs, which also accept it as a header.
+     *
+     * @param inBody its value in the body, or null
+     * @throws io.lynse.error.LynseException InvalidArgument if a value is invalid, or two differ
+     */
+    public static From from(HttpServletRequest request, @Nullable String inBody) {
+        String query = request.getQueryString();
+        String inQuery =
+                query == null || !query.contains(READ_FROM)
+                        ? null
+                        : new QueryParameters(query).textOrNull(READ_FROM);
+        From parameter = parseOption(READ_FROM, FROM_VALUES, inQuery, inBody);
+        From header =
+                parseOption(
+                        READ_FROM_HEADER, FROM_VALUES, request.getHeader(READ_FROM_HEADER), null);
+        if (parameter == null) return Objects.requireNonNullElse(header, From.UNSPECIFIED);
+        if (header == null || header == parameter) return parameter;
+        throw RouteContext.invalid(
+                READ_FROM,
+                "Invalid argument: read_from differs from the header " + READ_FROM_HEADER);
+    }
 
     /**
      * Parses the options of a controller's request.
@@ -84,12 +113,16 @@ public final class ReadOptions {
             @Nullable String from,
             boolean allowPartial) {
         return new ReadContext(
-                parseOption(
-                        CONSISTENCY,
-                        Consistency.values(),
-                        parameters.textOrNull(CONSISTENCY),
-                        consistency),
-                parseOption(READ_FROM, From.values(), parameters.textOrNull(READ_FROM), from),
+                Objects.requireNonNullElse(
+                        parseOption(
+                                CONSISTENCY,
+                                List.of(Consistency.values()),
+                                parameters.textOrNull(CONSISTENCY),
+                                consistency),
+                        Consistency.DEFAULT),
+                Objects.requireNonNullElse(
+                        parseOption(READ_FROM, FROM_VALUES, parameters.textOrNull(READ_FROM), from),
+                        From.UNSPECIFIED),
                 allowPartial);
     }
 
@@ -123,9 +156,9 @@ public final class ReadOptions {
                         missing));
     }
 
-    /** Parses one option. The first enum constant is the default. */
-    private static <E extends Enum<E>> E parseOption(
-            String field, E[] values, @Nullable String inQuery, @Nullable String inBody) {
+    /** Parses one option, or returns null if it is absent. */
+    private static <E extends Enum<E>> @Nullable E parseOption(
+            String field, List<E> values, @Nullable String inQuery, @Nullable String inBody) {
         if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
             throw RouteContext.invalid(
                     field,
@@ -138,12 +171,12 @@ public final class ReadOptions {
                             + "' in the body");
         }
         String given = inQuery != null ? inQuery : inBody;
-        if (given == null) return values[0];
+        if (given == null) return null;
         for (E value : values) {
             if (optionValue(value).equals(given)) return value;
         }
         String allowed =
-                Stream.of(values).map(ReadOptions::optionValue).collect(Collectors.joining(" or "));
+                values.stream().map(ReadOptions::optionValue).collect(Collectors.joining(" or "));
         throw RouteContext.invalid(
                 field,
                 "Invalid argument: " + field + " must be " + allowed + ", not '" + given + "'");

@@ -84,7 +84,8 @@ record SearchRequest(
             throw RouteContext.invalid("query_text", "send vector or query_text, not both");
         var window = HitWindow.of(limits, "k", k, offset);
         Query.Options options = new Query.Options(window.end(), withFields, beam).where(where);
-        ReadContext readContext = ReadOptions.ofSearch(parameters, consistency, from, allowPartial);
+        ReadContext readContext =
+                ReadOptions.ofSearch(parameters, consistency, from, allowPartial).skipping(offset);
         CollectionName name = catalog.resolve(new CollectionName(database, collection));
         if (vector == null)
             vector =
@@ -120,7 +121,7 @@ record SearchRequest(
                 new Query(vector, options),
                 window,
                 rounding,
-                ReadOptions.ofSearch(parameters, null, null, false));
+                ReadOptions.ofSearch(parameters, null, null, false).skipping(window.offset()));
     }
 
     /** Parses the options that single and batch searches share. */

@@ -190,7 +190,8 @@ final class SearchServlets {
             var window = HitWindow.of(routeContext().limits(), "k", k, offset);
             Query.Options options = new Query.Options(window.end(), withFields, beam).where(where);
             ReadContext readContext =
-                    ReadOptions.ofSearch(query(request), consistency, from, allowPartial);
+                    ReadOptions.ofSearch(query(request), consistency, from, allowPartial)
+                            .skipping(offset);
             BatchSearchResult found =
                     run(name, queries, options, window, request, readContext, deadline);
             ReadOptions.setHeaders(readContext, response);
@@ -248,7 +249,8 @@ final class SearchServlets {
                                     dimension,
                                     BinaryRequest.encoding(parameters)),
                             BodyFilter.memory(request));
-            ReadContext readContext = ReadOptions.ofSearch(parameters, null, null, false);
+            ReadContext readContext =
+                    ReadOptions.ofSearch(parameters, null, null, false).skipping(window.offset());
             BatchSearchResult found =
                     run(name, queries, options, window, request, readContext, deadline);
             ReadOptions.setHeaders(readContext, response);

@@ -2,6 +2,7 @@ package io.lynse.http.running;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.QueryControl;
+import io.lynse.model.ReadContext.From;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class RunningQuery {
     private final Consumer<RunningQuery> onEnd;
     private final AtomicInteger references = new AtomicInteger(1);
     private volatile QueryDetails details = QueryDetails.NONE;
+    private volatile From readFrom = From.UNSPECIFIED;
     private volatile boolean waiting;
     private volatile boolean failed;
     private @Nullable BooleanSupplier clientLeft;
@@ -67,6 +69,16 @@ public final class RunningQuery {
     /** Describes the query that this thread serves. Has no effect on other requests. */
     public static void describe(QueryDetails details) {
         if (CURRENT.isBound()) CURRENT.get().details = details;
+    }
+
+    /** Sets the members that may serve the log query of this thread. */
+    public static void readFrom(From from) {
+        if (CURRENT.isBound()) CURRENT.get().readFrom = from;
+    }
+
+    /** Returns the members that may serve the log query of this thread. */
+    public static From currentReadFrom() {
+        return CURRENT.isBound() ? CURRENT.get().readFrom : From.PRIMARY;
     }
 
     public String id() {

@@ -72,6 +72,7 @@ final class ProfileController {
         CollectionName name = body.collection();
         float[] vector = body.vector("vector");
         var window = HitWindow.of(context.limits(), body);
+        readContext.skipping(window.offset());
         var query = new Query(vector, SearchJson.options(body, window.end()));
         Condition where = query.options().where();
 

@@ -177,6 +177,7 @@ final class SearchController {
             Deadline deadline) {
         CollectionName name = body.collection();
         var window = HitWindow.of(context.limits(), body);
+        readContext.skipping(window.offset());
         Query.Options options = SearchJson.options(body, candidates(body, window));
         String field = RequestValues.namedField(body.textOrNull("vector_field"));
         String textKey = body.has("text") ? "text" : "query_text";

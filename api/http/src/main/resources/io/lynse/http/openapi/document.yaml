@@ -56,7 +56,7 @@ shared:
   - &read
     <<: *collection
     consistency: {type: string, enum: [default, strong], default: default}
-    read_from: {type: string, enum: [primary, any], default: primary}
+    read_from: {type: string, enum: [primary, any], default: any}
   - &idempotent
     Idempotency-Key~: {type: string, description: A retry with the same key is applied only once.}
   - &octets {application/octet-stream: Bytes}

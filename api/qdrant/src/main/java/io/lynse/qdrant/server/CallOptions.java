@@ -7,15 +7,21 @@ import com.google.protobuf.TextFormat;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
+import io.lynse.model.ReadContext.Consistency;
+import io.lynse.model.ReadContext.From;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Points.ReadConsistency;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 
 /** Reads the options that many requests have under the same name. */
 final class CallOptions {
+    private static final List<String> BATCH_FIELDS =
+            List.of("query_points", "search_points", "recommend_points", "discover_points");
+
     private CallOptions() {}
 
     /** Returns the deadline, shortened by the request's {@code timeout} in seconds. */
@@ -29,16 +35,30 @@ final class CallOptions {
     }
 
     /** A read that must consult more than one replica in Qdrant is a strong read. */
-    static ReadContext reading(Message request) {
-        if (!(valueOf(request, "read_consistency") instanceof ReadConsistency consistency)) {
-            return ReadContext.defaults();
+    static ReadContext reading(Message request, From from) {
+        if (valueOf(request, "read_consistency") instanceof ReadConsistency consistency) {
+            if (consistency.hasFactor()) {
+                QdrantErrors.requireAtLeast("read_consistency.factor", consistency.getFactor(), 1);
+            }
+            if (consistency.hasType() || Long.compareUnsigned(consistency.getFactor(), 1) > 0)
+                return new ReadContext(Consistency.STRONG, From.PRIMARY);
         }
-        if (consistency.hasFactor()) {
-            QdrantErrors.requireAtLeast("read_consistency.factor", consistency.getFactor(), 1);
+        return new ReadContext(Consistency.DEFAULT, from).skipping(offset(request));
+    }
+
+    /**
+     * Returns the number of hits that a search skips. For a batch, it is the first that is not 0.
+     */
+    private static long offset(Message request) {
+        if (valueOf(request, "offset") instanceof Long offset) return offset;
+        for (String name : BATCH_FIELDS) {
+            FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
+            for (int i = 0; field != null && i < request.getRepeatedFieldCount(field); i++) {
+                long offset = offset((Message) request.getRepeatedField(field, i));
+                if (offset != 0) return offset;
+            }
         }
-        return consistency.hasType() || Long.compareUnsigned(consistency.getFactor(), 1) > 0
-                ? new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY)
-                : ReadContext.defaults();
+        return 0;
     }
 
     /** Describes a request by its collection, its limit and its outermost filter. */

@@ -118,7 +118,10 @@ final class Dispatcher {
                 new Call(
                         database,
                         BodyFilter.memory(in),
-                        CallOptions.reading(request),
+                        // The reads of a write decide what it changes, so they go to the primary.
+                        operation.access() == Access.READ
+                                ? CallOptions.reading(request, ReadOptions.from(in, null))
+                                : ReadContext.defaults(),
                         CallOptions.deadline(request, limit));
         RequestLabels.observe(call, in);
         Message response;

@@ -28,7 +28,8 @@ public final class AllSettings {
                     GrpcSettings.class,
                     CoordinationSettings.class,
                     NodeKeySettings.class,
-                    HealthSettings.class);
+                    HealthSettings.class,
+                    ReadSettings.class);
 
     public static final List<Definition> DEFINITIONS =
             GROUPS.stream().flatMap(group -> Definition.of(group).stream()).toList();

@@ -1,6 +1,7 @@
 package io.lynse.query.api;
 
 import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
 
 import java.util.function.LongConsumer;
 
@@ -11,6 +12,14 @@ import java.util.function.LongConsumer;
 public interface QueryShard {
     /** Returns the name for error messages. */
     String name();
+
+    /**
+     * Returns this shard for the requests of one query, which prefer to stay on one member. This
+     * shard itself calls the primary.
+     */
+    default QueryShard forQuery(ReadContext.From from) {
+        return this;
+    }
 
     /**
      * Runs a request on a member that has applied every acknowledged write. Blocks. A request

@@ -4,6 +4,7 @@ import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext.From;
 import io.lynse.model.text.Embedder;
 import io.lynse.query.api.DeletionOutcome;
 import io.lynse.query.api.DeletionTarget;
@@ -48,6 +49,7 @@ public final class DistributedQueries implements LogQueries {
     private final MemoryBudget memory;
     private final Supplier<Optional<LookupTables>> lookups;
     private final Embedder embedder;
+    private final Supplier<From> readFrom;
 
     /**
      * Creates a coordinator for a small internal request. It has no lookup tables and no embedding
@@ -59,7 +61,8 @@ public final class DistributedQueries implements LogQueries {
                 () -> NamePatterns.ALL,
                 new MemoryBudget("of log queries", memoryBytesMax),
                 Optional::empty,
-                Embedder.OFF);
+                Embedder.OFF,
+                () -> From.PRIMARY);
     }
 
     /**
@@ -80,7 +83,8 @@ public final class DistributedQueries implements LogQueries {
                         MemoryPool.ofThisProcess()
                                 .open(MemoryUse.COORDINATOR_QUERIES, memoryBytesMax)),
                 () -> Optional.ofNullable(lookups),
-                embedder);
+                embedder,
+                () -> From.PRIMARY);
     }
 
     private DistributedQueries(
@@ -88,7 +92,9 @@ public final class DistributedQueries implements LogQueries {
             Supplier<NamePatterns> visibleStreams,
             MemoryBudget memory,
             Supplier<Optional<LookupTables>> lookups,
-            Embedder embedder) {
+            Embedder embedder,
+            Supplier<From> readFrom) {
+        this.readFrom = readFrom;
         this.shards = shards;
         this.visibleStreams = visibleStreams;
         this.lookups = lookups;
@@ -105,7 +111,22 @@ public final class DistributedQueries implements LogQueries {
      */
     public LogQueries scoped(Supplier<NamePatterns> streams, UnaryOperator<LookupTables> tables) {
         return new DistributedQueries(
-                shards, streams, memory, () -> lookups.get().map(tables), embedder);
+                shards, streams, memory, () -> lookups.get().map(tables), embedder, readFrom);
+    }
+
+    /**
+     * Returns a view whose queries can run on replicas. Deletions, queries that write, live tails
+     * and the sizes of streams stay on the primaries.
+     *
+     * @param from is called on the thread that starts a query
+     */
+    public DistributedQueries readingFrom(Supplier<From> from) {
+        return new DistributedQueries(shards, visibleStreams, memory, lookups, embedder, from);
+    }
+
+    private List<QueryShard> shardsOfQuery() {
+        From from = readFrom.get();
+        return visibleShards().get().stream().map(shard -> shard.forQuery(from)).toList();
     }
 
     private Supplier<List<QueryShard>> visibleShards() {
@@ -194,7 +215,7 @@ public final class DistributedQueries implements LogQueries {
             boolean writes,
             Deadline deadline) {
         try (var budget = new QueryBudget(memory, deadline)) {
-            List<QueryShard> current = visibleShards().get();
+            List<QueryShard> current = writes ? visibleShards().get() : shardsOfQuery();
             QueryRun run = newRun(query, current, budget);
             return QueryThreads.call(
                     budget,
@@ -296,7 +317,7 @@ public final class DistributedQueries implements LogQueries {
     public List<FieldSummary> fields(Deadline deadline) {
         try (var budget = new QueryBudget(memory, deadline)) {
             var counts = new FieldCounts(budget);
-            var calls = new ShardCalls(visibleShards().get(), false, budget);
+            var calls = new ShardCalls(shardsOfQuery(), false, budget);
             return QueryThreads.call(
                     budget,
                     () -> {

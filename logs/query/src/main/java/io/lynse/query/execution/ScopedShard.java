@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.api.QueryShard;
 
@@ -11,6 +12,11 @@ record ScopedShard(QueryShard shard, NamePatterns streams) implements QueryShard
     @Override
     public String name() {
         return shard.name();
+    }
+
+    @Override
+    public QueryShard forQuery(ReadContext.From from) {
+        return new ScopedShard(shard.forQuery(from), streams);
     }
 
     @Override

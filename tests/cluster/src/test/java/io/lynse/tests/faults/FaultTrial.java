@@ -93,6 +93,7 @@ final class FaultTrial {
         violations.addAll(injector.errors());
         if (readers.strongCount() == 0) violations.add("no strong read succeeded");
         if (readers.anyMemberCount() == 0) violations.add("no read from any member succeeded");
+        if (!readers.hasReadFromReplica()) violations.add("no replica served a default read");
         verify(readers);
         String summary =
                 "%s, then %d faults; %d rows acknowledged, %d requests failed; %d reads, %d of them strong, %d from any member, %d failed, %d stale"

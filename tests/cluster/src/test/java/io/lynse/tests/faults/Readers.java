@@ -24,7 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs one reader per coordinator. Each reads rows until it is closed, and checks them against the
- * ledger. About half of the reads are strong, and half of the rest may be served by any member.
+ * ledger. About half of the reads are strong, and half of the rest have no {@code read_from}, so
+ * that replicas serve them too.
  *
  * <p>A read that is not strong can be served or confirmed by a deposed primary that has not yet
  * learned of the new epoch (see docs/guides/reads.md). A stale result of such a read is counted but
@@ -32,6 +33,12 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Readers implements AutoCloseable {
 
+    private static final String REPLICA_READS = "lynse_reads_total{role=\"replica\"}";
+
+    /** Reading the metrics slows a reader down, so it stops after this many reads from replicas. */
+    private static final int REPLICA_READS_WATCHED = 10;
+
+    private final AtomicLong replicaCount = new AtomicLong();
     private final Map<String, Object> collection;
     private final Ledger ledger;
     private final Duration interval;
@@ -92,7 +99,10 @@ final class Readers implements AutoCloseable {
             Map<String, Object> body = new HashMap<>(collection);
             body.put("id", ObservedRow.json(pendingRead.id()));
             body.put("consistency", isStrong ? "strong" : "default");
-            body.put("read_from", fromAnyMember ? "any" : "primary");
+            if (!fromAnyMember) body.put("read_from", "primary");
+            boolean watchesReplicas =
+                    fromAnyMember && !isStrong && replicaCount.get() < REPLICA_READS_WATCHED;
+            double before = watchesReplicas ? replicaReads(endpoint) : 0;
             ApiResponse response = endpoint.post("/read_by_only_id", body);
             boolean absent =
                     response.status() == 400 && response.error().contains("does not exist");
@@ -106,9 +116,21 @@ final class Readers implements AutoCloseable {
             } else if (fromAnyMember) anyMemberCount.incrementAndGet();
             ledger.endRead(pendingRead, absent ? null : row(response.params().get("item")))
                     .ifPresent(problem -> recordProblem(problem, isStrong));
+            if (watchesReplicas && replicaReads(endpoint) > before) replicaCount.incrementAndGet();
         } catch (IOException noResponse) {
             failureCount.incrementAndGet();
         }
+    }
+
+    /** Returns NaN if the coordinator is starting or stopping. */
+    private static double replicaReads(Api endpoint) throws IOException {
+        return endpoint.get("/metrics")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith(REPLICA_READS))
+                .mapToDouble(line -> Double.parseDouble(line.substring(REPLICA_READS.length())))
+                .findFirst()
+                .orElse(Double.NaN);
     }
 
     private void recordProblem(LedgerProblem problem, boolean isStrong) {
@@ -140,6 +162,11 @@ final class Readers implements AutoCloseable {
     /** Returns the number of successful reads that any member was allowed to serve. */
     long anyMemberCount() {
         return anyMemberCount.get();
+    }
+
+    /** Returns whether a replica has served a read without options. */
+    boolean hasReadFromReplica() {
+        return replicaCount.get() > 0;
     }
 
     /** Returns the number of stale results among the reads that were not strong. */

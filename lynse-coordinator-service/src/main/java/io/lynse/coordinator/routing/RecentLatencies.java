@@ -1,0 +1,39 @@
+package io.lynse.coordinator.routing;
+
+import java.util.Arrays;
+
+/** The latencies of one member's latest reads of one workload. Thread-safe. */
+final class RecentLatencies {
+    private static final int SAMPLES_MAX = 16;
+
+    /** One expensive query or one pause must not make a member count as slow. */
+    private static final int SAMPLES_FOR_SLOW = 3;
+
+    private static final int SAMPLES_FOR_HEDGES = 4;
+
+    /**
+     * @param latencyNanos the lowest of the last three latencies, or 0 without any
+     * @param highNanos the second highest latency, or 0 if there are too few
+     * @param atNanos when the last read ended
+     */
+    record Summary(long latencyNanos, long highNanos, long atNanos) {}
+
+    private final long[] samples = new long[SAMPLES_MAX];
+    private long count;
+    private volatile Summary summary = new Summary(0, 0, 0);
+
+    synchronized void add(long latencyNanos, long nowNanos) {
+        samples[(int) (count++ % SAMPLES_MAX)] = Math.max(1, latencyNanos);
+        long lowest = Long.MAX_VALUE;
+        for (long i = Math.max(0, count - SAMPLES_FOR_SLOW); i < count; i++)
+            lowest = Math.min(lowest, samples[(int) (i % SAMPLES_MAX)]);
+        long[] sorted = samples.clone();
+        Arrays.sort(sorted);
+        long high = count < SAMPLES_FOR_HEDGES ? 0 : sorted[SAMPLES_MAX - 2];
+        summary = new Summary(lowest, high, nowNanos);
+    }
+
+    Summary summary() {
+        return summary;
+    }
+}
