@@ -39,6 +39,7 @@ import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.restore.StoredFormation;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadRouting;
 import io.lynse.coordinator.routing.RetryTimeouts;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.upload.ClusterBackupSource;
@@ -96,6 +97,7 @@ import java.util.UUID;
     CoordinatorPeering.class,
     CoordinatorQdrant.class,
     CoordinatorResharding.class,
+    CoordinatorReads.class,
     CoordinatorRestores.class,
     CoordinatorStreams.class,
     CoordinatorUploads.class
@@ -188,12 +190,14 @@ public class CoordinatorNode {
             MetadataAuthority authority,
             ShardClients shards,
             PendingAlarms alarms,
-            HealthSettings health) {
+            HealthSettings health,
+            ReadRouting reads) {
         return new GroupCalls(
                 authority,
                 shards,
                 alarms,
-                RetryTimeouts.of(health.interval(), health.failures(), RESTART_TIMEOUT));
+                RetryTimeouts.of(health.interval(), health.failures(), RESTART_TIMEOUT),
+                reads);
     }
 
     @Bean

@@ -30,8 +30,6 @@ public final class GroupCalls implements AutoCloseable {
     private final NodeCaller caller;
     private final GroupReads reads;
     private final PrimaryCalls writes;
-    private final MirroredReads searches;
-    private final MirroredReads rows;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     public GroupCalls(
@@ -39,12 +37,19 @@ public final class GroupCalls implements AutoCloseable {
             ShardClients shards,
             FailureReports failureReports,
             RetryTimeouts timeouts) {
+        this(authority, shards, failureReports, timeouts, ReadRouting.EVERY_MEMBER);
+    }
+
+    public GroupCalls(
+            MetadataAuthority authority,
+            ShardClients shards,
+            FailureReports failureReports,
+            RetryTimeouts timeouts,
+            ReadRouting routing) {
         this.caller = new NodeCaller(authority, shards, failureReports);
         var refresher = new ImageRefresher(authority, timeouts.detection());
-        this.reads = new GroupReads(caller, authority, refresher, timeouts);
+        this.reads = new GroupReads(caller, authority, refresher, timeouts, routing);
         this.writes = new PrimaryCalls(caller, refresher, timeouts.writes());
-        this.searches = new MirroredReads(caller, threads, System::nanoTime);
-        this.rows = new MirroredReads(caller, threads, System::nanoTime);
     }
 
     /** One call to the primary, fenced by the epoch in the image. */
@@ -57,36 +62,28 @@ public final class GroupCalls implements AutoCloseable {
      * Reads from a group, with retries.
      *
      * @param context the read options; also records if the result could not be confirmed
+     * @param attempt can run twice at the same time, unless the kind is {@link ReadKind#BULK}
      * @throws LynseException a member's error; or Unavailable, with the group's name, if no member
      *     can be reached
      */
+    public <T> T read(
+            ShardGroupId group,
+            ReadKind kind,
+            AttemptTimeouts attemptTimeout,
+            ReadContext context,
+            Deadline deadline,
+            ReadAttempt<T> attempt) {
+        return reads.read(group, kind, attemptTimeout, context, deadline, attempt);
+    }
+
+    /** Runs a {@linkplain ReadKind#BULK bulk} read. */
     public <T> T read(
             ShardGroupId group,
             AttemptTimeouts attemptTimeout,
             ReadContext context,
             Deadline deadline,
             ReadAttempt<T> attempt) {
-        return reads.read(group, attemptTimeout, context, deadline, attempt);
-    }
-
-    /**
-     * Offers a completed search for repetition on replicas; see {@link MirroredReads}. Does not
-     * block.
-     *
-     * @param elapsed the duration of the original search
-     * @param attempt must request a small result, and must not use memory that is freed with the
-     *     original request
-     */
-    public void mirrorSearch(List<ShardGroupId> groups, Duration elapsed, ReadAttempt<?> attempt) {
-        searches.offer(groups, elapsed, attempt);
-    }
-
-    /**
-     * Like {@link #mirrorSearch}, for row reads. They are throttled separately, because they can
-     * far outnumber searches.
-     */
-    public void mirrorRead(ShardGroupId group, Duration elapsed, ReadAttempt<?> attempt) {
-        rows.offer(List.of(group), elapsed, attempt);
+        return read(group, ReadKind.BULK, attemptTimeout, context, deadline, attempt);
     }
 
     public ReadCounts readCounts() {

@@ -102,7 +102,7 @@ public final class ClusterLogBackend
     @Override
     public List<QueryShard> shards() {
         return groupIds().stream()
-                .<QueryShard>map(id -> new GroupQueryShard(id, groups, this::hasStreams))
+                .<QueryShard>map(id -> new GroupQueryShard(id, groups, this::hasStreams, null))
                 .toList();
     }
 

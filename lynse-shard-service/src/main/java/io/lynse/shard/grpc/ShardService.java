@@ -143,6 +143,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final ValueHandlers values;
     private final BlobHandlers blobs;
     private final GenerationHandlers generations;
+    private final ColdIndexes coldIndexes;
 
     /**
      * Creates the service.
@@ -183,6 +184,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.values = new ValueHandlers(engine, reads);
         this.blobs = new BlobHandlers(engine, reads);
         this.generations = new GenerationHandlers(engine, reads, entryBytesMax);
+        this.coldIndexes = new ColdIndexes(engine);
     }
 
     @Override
@@ -585,10 +587,11 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
             leases.observe(lease);
         }
-        return probeReply(member.probe(view, request.getUri(), Deadlines.current()));
+        List<Long> cold = coldIndexes.collectionIds();
+        return probeReply(member.probe(view, request.getUri(), Deadlines.current()), cold);
     }
 
-    private ProbeReply probeReply(MemberDriver.ProbeResult viewResult) {
+    private ProbeReply probeReply(MemberDriver.ProbeResult viewResult, List<Long> cold) {
         RuntimeState now = membership.state();
         MemberReport report = viewResult.report();
         Optional<String> rejection = viewResult.rejection();
@@ -626,6 +629,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.LATEST)
                         .setHasStreams(streams != null && streams.hasStreams())
                         .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
+                        .addAllColdCollections(cold)
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {

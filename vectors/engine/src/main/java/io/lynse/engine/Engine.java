@@ -616,6 +616,16 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
+     * Returns whether searches are slower than usual, because the index is being built or loaded.
+     *
+     * @throws LynseException NotFound or Unavailable
+     */
+    public boolean isIndexCold(CollectionId id) {
+        return indexState(id).phase() == IndexState.Phase.BUILDING
+                || dataset().collections.get(id).isLoadingGraph();
+    }
+
+    /**
      * Waits asynchronously for the index that is requested as of the last applied entry.
      *
      * @return a future that completes when the index is ready, its build has failed, or the

@@ -444,6 +444,10 @@ public final class Collection implements AutoCloseable {
         return index.state();
     }
 
+    public boolean isLoadingGraph() {
+        return index.isLoadingGraph();
+    }
+
     /** Returns the graph build counts since the collection was opened. */
     public GraphBuildCounter.Counts indexBuilds() {
         return index.builds();

@@ -40,6 +40,10 @@ final class CollectionIndex {
         return merges.withMemoryProblem(state);
     }
 
+    boolean isLoadingGraph() {
+        return merges.isLoadingGraph();
+    }
+
     GraphBuildCounter.Counts builds() {
         return merges.counts();
     }

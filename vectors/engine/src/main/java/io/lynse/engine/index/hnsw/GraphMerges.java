@@ -144,6 +144,11 @@ public final class GraphMerges {
         published = graphs;
     }
 
+    /** Returns whether a graph that searches use is still being loaded into memory. */
+    public boolean isLoadingGraph() {
+        return published.values().stream().anyMatch(GraphReader::isLoading);
+    }
+
     /** Adds a problem to a state without one if a graph currently does not fit in memory. */
     public IndexState withMemoryProblem(IndexState state) {
         if (state.problem() != null) return state;

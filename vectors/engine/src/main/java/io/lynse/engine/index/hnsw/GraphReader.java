@@ -129,6 +129,11 @@ final class GraphReader extends KnnVectorsReader {
         return loaded;
     }
 
+    /** Returns whether a load has begun or is queued, and has not succeeded. */
+    boolean isLoading() {
+        return loadBegun.get() && loaded == null;
+    }
+
     /** Requests a load again if an earlier one was cancelled or did not fit. Does not block. */
     void retryLoad(LeafReader segment) {
         GraphMemory requested = memory;
