@@ -14,11 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the cost of replication, the recovery time, the stability under load and the cost of
- * equal nodes, and compares them with their targets. {@code
- * -Dlynse.parts=ingest,catch-up,pressure,layout} selects the benchmarks. The module's README lists
- * their options. The targets assume an otherwise idle machine; ratios are somewhat less sensitive
- * to other load.
+ * Measures the cost of replication, the recovery time, the stability under load, and the cost and
+ * growth of equal nodes, and compares them with their targets. {@code -Dlynse.parts=ingest,layout}
+ * selects benchmarks. The module's README lists their options. The targets assume an otherwise idle
+ * machine; ratios are somewhat less sensitive to other load.
  */
 class CostsRun {
 
@@ -29,6 +28,9 @@ class CostsRun {
         BENCHMARKS.put("catch-up", new CatchUpCost());
         BENCHMARKS.put("pressure", new OverloadBenchmark());
         BENCHMARKS.put("layout", new LayoutBenchmark());
+        BENCHMARKS.put("capacity", new CapacityBenchmark());
+        BENCHMARKS.put("delay", new NetworkDelayBenchmark());
+        BENCHMARKS.put("reshard", new ReshardingBenchmark());
     }
 
     @Test

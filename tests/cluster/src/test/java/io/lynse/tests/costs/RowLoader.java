@@ -70,25 +70,21 @@ record RowLoader(List<Api> apis, String collection) {
     }
 
     static RowLoader recreate(List<Api> apis, String collection) {
+        return recreate(apis, collection, 0);
+    }
+
+    /** Creates an empty collection that spans this many shard groups, or the default for 0. */
+    static RowLoader recreate(List<Api> apis, String collection, int shards) {
         var rows = new RowLoader(apis, collection);
+        var options = new HashMap<String, Object>(Map.of("dim", DIMENSION, "drop_if_exists", true));
+        if (shards > 0) options.put("shards", shards);
+        Map<String, ?> database = Map.of("database_name", DATABASE);
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () ->
-                                rows.api()
-                                                        .post(
-                                                                "/create_database",
-                                                                Map.of("database_name", DATABASE))
-                                                        .status()
-                                                == 200
-                                        && rows.post(
-                                                                "/required_collection",
-                                                                Map.of(
-                                                                        "dim",
-                                                                        DIMENSION,
-                                                                        "drop_if_exists",
-                                                                        true))
-                                                        .status()
+                                rows.api().post("/create_database", database).status() == 200
+                                        && rows.post("/required_collection", options).status()
                                                 == 200);
         return rows;
     }
@@ -155,6 +151,12 @@ record RowLoader(List<Api> apis, String collection) {
      * Sends searches over several connections for the duration. Returns the searches per second.
      */
     double searchRate(Duration duration) throws IOException {
+        long start = System.nanoTime();
+        return search("/search", duration) / ((System.nanoTime() - start) / 1e9);
+    }
+
+    /** Like {@link #searchRate}, for a path with options. Returns the number of searches. */
+    int search(String path, Duration duration) throws IOException {
         var random = new Random(13);
         // The bodies are serialized first, because the client shares the CPU with the servers.
         List<String> bodies =
@@ -169,17 +171,17 @@ record RowLoader(List<Api> apis, String collection) {
                 () -> {
                     while (System.nanoTime() - start < duration.toNanos()) {
                         String body = bodies.get(sent.getAndIncrement() % QUERIES);
-                        JsonNode result = api().postJson("/search", body).orFail("search").params();
+                        JsonNode result = api().postJson(path, body).orFail("search").params();
                         if (result.at("/items/ids").size() != HITS) {
                             throw new IOException("expected " + HITS + " hits: " + result);
                         }
                     }
                     return sent.get();
                 });
-        return sent.get() / ((System.nanoTime() - start) / 1e9);
+        return sent.get();
     }
 
-    private static <T> void runConcurrently(int count, Callable<T> connection) throws IOException {
+    static <T> void runConcurrently(int count, Callable<T> connection) throws IOException {
         try (var threads = Executors.newFixedThreadPool(count)) {
             for (Future<T> done : threads.invokeAll(Collections.nCopies(count, connection))) {
                 done.get();

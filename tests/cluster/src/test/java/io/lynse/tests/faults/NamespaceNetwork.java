@@ -3,15 +3,17 @@ package io.lynse.tests.faults;
 import io.lynse.testkit.process.Node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * A test network with one network namespace and address per node, all bridged to the host. Packets
  * are dropped or rejected in the node's own namespace, in one or both directions. The bridge also
- * has its own namespace, so that the host's firewall does not interfere. Requires root.
+ * has its own namespace, so that the host's firewall does not interfere. The network can also delay
+ * every packet. Requires root.
  */
-final class NamespaceNetwork implements AutoCloseable {
+public final class NamespaceNetwork implements AutoCloseable {
 
     private static final int PORT = 7638;
     private static final int HOST_OCTET = 254;
@@ -21,8 +23,12 @@ final class NamespaceNetwork implements AutoCloseable {
     private final String device;
     private final String subnet;
     private final List<String> namespaces = new ArrayList<>();
+    private final Duration delay;
+    private final List<DelayedLink> relays = new ArrayList<>();
+    private boolean hasNetem;
 
-    private NamespaceNetwork() throws IOException {
+    private NamespaceNetwork(Duration delay) throws IOException {
+        this.delay = delay;
         long pid = ProcessHandle.current().pid();
         name = PREFIX + pid + "-";
         device = "lyf" + pid;
@@ -38,8 +44,13 @@ final class NamespaceNetwork implements AutoCloseable {
     }
 
     static NamespaceNetwork open(int nodeCount) throws IOException {
+        return open(nodeCount, Duration.ZERO);
+    }
+
+    /** Opens a network in which a packet between any two nodes or the host takes this long. */
+    public static NamespaceNetwork open(int nodeCount, Duration delay) throws IOException {
         deleteAbandoned();
-        var network = new NamespaceNetwork();
+        var network = new NamespaceNetwork(delay);
         try {
             network.connect(nodeCount);
             return network;
@@ -53,25 +64,53 @@ final class NamespaceNetwork implements AutoCloseable {
         String bridge = addNamespace("switch");
         Shell.run("ip -n " + bridge + " link add hub type bridge");
         Shell.run("ip -n " + bridge + " link set hub up");
-        Shell.run("ip link add " + device + " type veth peer name outside netns " + bridge);
-        attachToBridge(bridge, "outside");
+        hasNetem = delay.isPositive() && supportsNetem(bridge);
+        addLink(device, bridge, "outside");
         Shell.run("ip addr add " + subnet + "." + HOST_OCTET + "/24 dev " + device);
         Shell.run("ip link set " + device + " up");
+        if (hasNetem) Shell.run("tc " + netem(device));
         for (int index = 0; index < nodeCount; index++) {
             String namespace = addNamespace(Integer.toString(index));
-            Shell.run(
-                    "ip -n "
-                            + namespace
-                            + " link add eth0 type veth peer name p"
-                            + index
-                            + " netns "
-                            + bridge);
-            attachToBridge(bridge, "p" + index);
+            String end = device + "n";
+            addLink(end, bridge, "p" + index);
+            Shell.run("ip link set " + end + " netns " + namespace + " name eth0");
+            if (hasNetem) Shell.run("tc -n " + namespace + " " + netem("eth0"));
             Shell.run("ip -n " + namespace + " addr add " + host(index) + "/24 dev eth0");
             Shell.run("ip -n " + namespace + " link set eth0 up");
             Shell.run("ip -n " + namespace + " link set lo up");
         }
         Shell.run(inNamespace(0, "iptables", "-L", "INPUT"));
+    }
+
+    /** Links a new device in the host's namespace to a new port of the bridge. */
+    private void addLink(String end, String bridge, String port) throws IOException {
+        if (delay.isPositive() && !hasNetem) {
+            String peer = device + "p";
+            relays.add(DelayedLink.open(end, peer, delay));
+            Shell.run("ip link set " + peer + " netns " + bridge + " name " + port);
+        } else {
+            Shell.run("ip link add " + end + " type veth peer name " + port + " netns " + bridge);
+        }
+        attachToBridge(bridge, port);
+    }
+
+    private boolean supportsNetem(String namespace) {
+        try {
+            Shell.run("tc -n " + namespace + " " + netem("lo"));
+            return true;
+        } catch (IOException unsupported) {
+            return false;
+        }
+    }
+
+    private String netem(String link) {
+        return "qdisc add dev " + link + " root netem delay " + delay.toNanos() / 1000 + "us";
+    }
+
+    /** Returns the name of the mechanism that delays the packets. */
+    public String delayMechanism() {
+        if (!delay.isPositive()) return "no delay";
+        return hasNetem ? "netem" : "a relay in user space";
     }
 
     private String addNamespace(String suffix) throws IOException {
@@ -89,7 +128,7 @@ final class NamespaceNetwork implements AutoCloseable {
         return subnet + "." + (index + 1);
     }
 
-    Node.Address nodeAddress(int index) {
+    public Node.Address nodeAddress(int index) {
         return new Node.Address(host(index), PORT, nsenterPrefix(index));
     }
 
@@ -146,6 +185,8 @@ final class NamespaceNetwork implements AutoCloseable {
     /** Deletes the namespaces, which also deletes their veth links. */
     @Override
     public void close() throws IOException {
+        relays.forEach(DelayedLink::close);
+        relays.clear();
         for (String namespace : namespaces) Shell.run("ip netns del " + namespace);
         namespaces.clear();
     }

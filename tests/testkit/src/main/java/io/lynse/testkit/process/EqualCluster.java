@@ -47,7 +47,8 @@ public final class EqualCluster implements AutoCloseable {
         this(directory, loopbackAddresses(seeds), groups, environment, flags);
     }
 
-    private EqualCluster(
+    /** Configures one seed node for each HTTP address, with these environment variables. */
+    public EqualCluster(
             Path directory,
             List<Node.Address> seeds,
             int groups,

@@ -1,0 +1,50 @@
+package io.lynse.tests.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.lynse.testkit.process.Node;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+
+/** Checks that the benchmarks' network delays both directions. Requires root. */
+class NetworkDelayE2E {
+
+    private static final Duration DELAY = Duration.ofMillis(20);
+    private static final int CONNECT_TIMEOUT_MILLIS = 60_000;
+
+    /** The first connection also waits for ARP, which would hide a missing direction. */
+    private static final int CONNECTIONS = 3;
+
+    @Test
+    void aRefusedConnectionTakesAtLeastOneRoundTrip() throws IOException {
+        try (NamespaceNetwork network = openNetwork()) {
+            Node.Address unused = network.nodeAddress(0);
+            var address = new InetSocketAddress(unused.host(), unused.port());
+            for (int i = 0; i < CONNECTIONS; i++) {
+                long start = System.nanoTime();
+                try (var socket = new Socket()) {
+                    assertThatThrownBy(() -> socket.connect(address, CONNECT_TIMEOUT_MILLIS))
+                            .isInstanceOf(ConnectException.class);
+                }
+                assertThat(Duration.ofNanos(System.nanoTime() - start))
+                        .isGreaterThanOrEqualTo(DELAY.multipliedBy(2));
+            }
+        }
+    }
+
+    private static NamespaceNetwork openNetwork() {
+        try {
+            return NamespaceNetwork.open(1, DELAY);
+        } catch (IOException unsupported) {
+            return abort("cannot create network namespaces: " + unsupported.getMessage());
+        }
+    }
+}
