@@ -8,6 +8,7 @@ import io.lynse.backend.BlobOperations;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.FilterOperations;
 import io.lynse.backend.MaintenanceOperations;
+import io.lynse.backend.ReadOperations;
 import io.lynse.backend.VectorFieldOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.error.LynseError;
@@ -15,9 +16,11 @@ import io.lynse.error.LynseException;
 import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
@@ -88,6 +91,8 @@ class SnapshotServiceTest {
 
     /** Runs before each backend call with that method name. */
     private final Map<String, Runnable> hooks = new HashMap<>();
+
+    private boolean resharded;
 
     private SnapshotService service;
 
@@ -393,6 +398,17 @@ class SnapshotServiceTest {
         assertThat(directory.resolve("root")).isEmptyDirectory();
     }
 
+    /** The counts of the new generation would hide a compaction. */
+    @Test
+    void switchToNewShardsFailsTheSnapshot() {
+        hooks.put("readPage", () -> resharded = true);
+        assertFails(
+                () -> service.snapshotCollection(SOURCE, snapshot("a")),
+                LynseError.Conflict.class,
+                "resharded");
+        assertThat(directory.resolve("root")).isEmptyDirectory();
+    }
+
     @Test
     void snapshotEndsUnderContinuousInserts() {
         var next = new AtomicLong(1000);
@@ -513,7 +529,7 @@ class SnapshotServiceTest {
                         hooked(CatalogOperations.class),
                         hooked(WriteOperations.class),
                         data,
-                        data,
+                        hooked(ReadOperations.class),
                         hooked(MaintenanceOperations.class),
                         hooked(VectorFieldOperations.class),
                         data,
@@ -542,11 +558,36 @@ class SnapshotServiceTest {
                         (_, method, arguments) -> {
                             hooks.getOrDefault(method.getName(), () -> {}).run();
                             try {
-                                return method.invoke(data, arguments);
+                                Object result = method.invoke(data, arguments);
+                                return resharded && result instanceof CollectionStats stats
+                                        ? inAnotherGeneration(stats)
+                                        : result;
                             } catch (InvocationTargetException failed) {
                                 throw Objects.requireNonNull(failed.getCause());
                             }
                         }));
+    }
+
+    private static CollectionStats inAnotherGeneration(CollectionStats stats) {
+        CollectionInfo old = stats.info();
+        var info =
+                new CollectionInfo(
+                        old.id(),
+                        old.name(),
+                        old.dimension(),
+                        old.elementType(),
+                        old.description(),
+                        old.indexMode(),
+                        new CollectionId(old.id().value() + 1));
+        return new CollectionStats(
+                info,
+                stats.rows(),
+                stats.tombstones(),
+                stats.largestIntId(),
+                stats.rowsEver(),
+                stats.holdsTextIds(),
+                stats.fieldNames(),
+                stats.path());
     }
 
     private static void fail(LynseError error) {
