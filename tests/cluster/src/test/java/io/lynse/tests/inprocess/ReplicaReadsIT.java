@@ -199,6 +199,16 @@ class ReplicaReadsIT {
     }
 
     @Test
+    void aNodePrefersItsOwnMember() {
+        eventually()
+                .untilAsserted(
+                        () -> {
+                            for (int i = 0; i < 20; i++)
+                                assertThat(replicaReads(replica, this::countPoints)).isOne();
+                        });
+    }
+
+    @Test
     void aDeletionFindsItsEventsOnThePrimary() {
         var deletion = Map.of("q", "from main absent | delete", "dry_run", true);
         assertServedByPrimary(() -> replica.api().post("/api/v1/query", deletion).orFail("delete"));
