@@ -29,12 +29,18 @@ import java.util.List;
 /** Performs the calls of a resharding on the primaries of the shard groups. Thread-safe. */
 public final class GroupGenerations implements GenerationCalls {
     private static final Duration INDEX_WAIT = Duration.ofSeconds(1);
+    private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(30);
 
     private final PartCalls calls;
     private final KeyCopier copier;
 
     public GroupGenerations(GroupCalls groups) {
-        this.calls = new PartCalls(groups);
+        this(groups, APPEND_TIMEOUT);
+    }
+
+    /** Creates the calls with another limit for all attempts of one small log entry. */
+    public GroupGenerations(GroupCalls groups, Duration appendTimeout) {
+        this.calls = new PartCalls(groups, appendTimeout);
         this.copier = new KeyCopier(calls);
     }
 

@@ -2,6 +2,7 @@ package io.lynse.coordinator.reshard;
 
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
@@ -17,10 +18,13 @@ import io.lynse.model.copy.UsedIds;
 import io.lynse.model.reshard.KeyKind;
 import io.lynse.wire.ReshardWire;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Copies rows and blobs from one generation to another. The keys are partitioned by their source
@@ -72,6 +76,8 @@ final class KeyCopier {
                         : Inherited.NOTHING;
         var exports =
                 new Semaphore(kind == KeyKind.ROWS ? PARALLEL_ROW_EXPORTS : PARALLEL_BLOB_EXPORTS);
+        // Without this, every queued transfer to a failed group would wait for its own timeout.
+        var firstFailure = new AtomicReference<@Nullable LynseException>();
         var _ =
                 calls.groups()
                         .allOrThrow(
@@ -79,8 +85,17 @@ final class KeyCopier {
                                 transfer -> {
                                     exports.acquireUninterruptibly();
                                     try {
-                                        run(transfer, kind, inherited, version, deadline);
+                                        run(
+                                                transfer,
+                                                kind,
+                                                inherited,
+                                                version,
+                                                deadline,
+                                                firstFailure);
                                         return transfer;
+                                    } catch (LynseException failed) {
+                                        firstFailure.compareAndSet(null, failed);
+                                        throw failed;
                                     } finally {
                                         exports.release();
                                     }
@@ -114,10 +129,17 @@ final class KeyCopier {
     }
 
     private void run(
-            Transfer transfer, KeyKind kind, Inherited inherited, long version, Deadline deadline) {
+            Transfer transfer,
+            KeyKind kind,
+            Inherited inherited,
+            long version,
+            Deadline deadline,
+            AtomicReference<@Nullable LynseException> firstFailure) {
         List<RowId> remaining = transfer.keys();
         int keysMax = REQUEST_KEYS_MAX;
         while (!remaining.isEmpty()) {
+            LynseException failed = firstFailure.get();
+            if (failed != null) throw failed;
             List<RowId> next = remaining.subList(0, Math.min(keysMax, remaining.size()));
             List<RowId> requested =
                     next.subList(0, ReshardWire.countFitting(next, 0, REQUEST_BYTES_MAX));

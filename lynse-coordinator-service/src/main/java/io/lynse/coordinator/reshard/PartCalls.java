@@ -12,12 +12,18 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-/** Runs the reads and log entries of a resharding on the primary of a part, with retries. */
-record PartCalls(GroupCalls groups) {
+/**
+ * Runs the reads and log entries of a resharding on the primary of a part, with retries.
+ *
+ * @param appendTimeout limits all attempts of a small entry together. The run then fails, and the
+ *     next run fences an entry whose outcome is unknown.
+ */
+record PartCalls(GroupCalls groups, Duration appendTimeout) {
     /** The first checksum of a part reads all its rows. A failover ends an attempt early. */
     private static final Duration READ_ATTEMPT_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Duration WRITE_ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
+    /** A large entry gets additional time at this rate. */
+    private static final long APPEND_BYTES_PER_SECOND = 1 << 20;
 
     <T> T read(GenerationPart part, Deadline deadline, Function<GenerationClient, T> read) {
         return onPrimary(
@@ -32,12 +38,21 @@ record PartCalls(GroupCalls groups) {
 
     /** Applies an entry to an existing part. */
     void append(GenerationPart part, OutgoingEntry entry, Deadline deadline) {
-        long _ = groups.repair(part.group(), WRITE_ATTEMPT_TIMEOUT, deadline, attempt(part, entry));
+        Duration timeout = timeoutFor(entry);
+        long _ =
+                groups.repair(
+                        part.group(), timeout, deadline.atMost(timeout), attempt(part, entry));
     }
 
     /** Like {@link #append}, but waits for the reconciler if the group lacks the database. */
     void appendCreation(GenerationPart part, OutgoingEntry entry, Deadline deadline) {
-        long _ = groups.write(part.group(), WRITE_ATTEMPT_TIMEOUT, deadline, attempt(part, entry));
+        Duration timeout = timeoutFor(entry);
+        long _ =
+                groups.write(part.group(), timeout, deadline.atMost(timeout), attempt(part, entry));
+    }
+
+    private Duration timeoutFor(OutgoingEntry entry) {
+        return appendTimeout.plusSeconds(entry.bytes() / APPEND_BYTES_PER_SECOND);
     }
 
     /** Returns a new identity, which all retries of one entry share. */

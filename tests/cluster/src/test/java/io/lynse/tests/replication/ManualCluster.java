@@ -202,7 +202,7 @@ final class ManualCluster implements AutoCloseable {
         }
     }
 
-    private static final class AlwaysLeader implements Leadership {
+    static final class AlwaysLeader implements Leadership {
         @Override
         public Optional<LeaseEpoch> heldLease() {
             return Optional.of(LeaseEpoch.NONE);
