@@ -158,6 +158,10 @@ public final class ReshardingLoop implements AutoCloseable {
             } catch (LynseException | ObjectStoreException failed) {
                 if (wanted.getAsBoolean())
                     onFailure(collection, String.valueOf(failed.getMessage()));
+            } catch (RuntimeException unexpected) {
+                // The task logs the cause. Without a backoff, every retry could seal the source.
+                if (wanted.getAsBoolean()) onFailure(collection, "internal error: " + unexpected);
+                throw unexpected;
             }
         }
 
