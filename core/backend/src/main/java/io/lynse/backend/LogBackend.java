@@ -38,6 +38,20 @@ public interface LogBackend {
         return false;
     }
 
+    /** Returns whether every shard group has room for the streams of other groups. */
+    default boolean hasRoomToSpread() {
+        return true;
+    }
+
+    /**
+     * Returns whether new events may leave the groups of their hosts. They must not if another
+     * group could reject them. The result changes over time, so a retry must follow its first
+     * attempt.
+     */
+    default boolean maySpread() {
+        return true;
+    }
+
     /** Returns the writer of deletions. */
     default DeletionTarget deletionTarget() {
         throw new UnsupportedOperationException("this backend cannot delete events");

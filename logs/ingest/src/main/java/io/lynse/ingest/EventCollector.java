@@ -69,8 +69,9 @@ public abstract class EventCollector {
         this.memory = memory;
         LogSettings current = settings.current();
         partitionCount = current.partitionCount();
+        // The slices continue during an outage, because its retries must find their earlier ids.
         contentIdOffset =
-                current.slicedFromMillis() == 0
+                current.slicedFromMillis() == 0 || !backend.hasRoomToSpread()
                         ? GroupOffset.NONE
                         : new GroupOffset.TimeSlices(
                                 TimeUnit.MILLISECONDS.toNanos(current.slicedFromMillis()));

@@ -33,7 +33,10 @@ public final class ListenerBatch extends EventCollector {
         this.settings = settings;
         // A sender's messages form one sequence, so equal times must keep their order across
         // batches.
-        setOffset(new GroupOffset.TimeSlices(Long.MIN_VALUE));
+        setOffset(
+                backend.maySpread()
+                        ? new GroupOffset.TimeSlices(Long.MIN_VALUE)
+                        : GroupOffset.NONE);
     }
 
     /**

@@ -218,6 +218,11 @@ public final class StreamDataset implements Dataset, EventSource {
         return collection != null;
     }
 
+    /** Returns the number of streams that count toward the limit. Does not block. */
+    public int streamCount() {
+        return table.streamCount();
+    }
+
     /** Returns the number of sealed blocks that are not in the object store. */
     public int pendingBlocks() {
         return (int) table.blocks().stream().filter(StreamDataset::isPending).count();

@@ -177,14 +177,14 @@ public final class ClusterLogBackend
             Map<ShardGroupId, List<IngestPart>> partsByGroup, IngestEntries entries) {}
 
     /**
-     * A request with a client's key rotates only if all nodes do, so its attempts can disagree
-     * during an upgrade. The claim covers the rotation, and every attempt follows the first claim.
+     * A request with a client's key rotates only if events {@link #maySpread}, so its attempts can
+     * disagree. The claim covers the rotation, and every attempt follows the first claim.
      */
     private RoutedIngest routeAndClaim(Ingest ingest, List<ShardGroupId> ids, Deadline deadline) {
         int rotation = Rotation.of(ingest, ids.size());
         if (rotation == 0 || !ingest.hasClientKey())
             return routeAndClaim(ingest, ids, rotation, deadline);
-        boolean rotates = allNodesRotate();
+        boolean rotates = maySpread();
         try {
             return routeAndClaim(ingest, ids, rotates ? rotation : 0, deadline);
         } catch (LynseException failed) {
@@ -234,6 +234,18 @@ public final class ClusterLogBackend
                         .allMatch(each -> each.formatLevel() >= FormatLevel.RESHARDING)
                 && image.groups().keySet().stream()
                         .noneMatch(group -> gate.hasOutdatedMember(FormatLevel.RESHARDING, group));
+    }
+
+    @Override
+    public boolean hasRoomToSpread() {
+        return health.largestStreamCount() < Rotation.CROWDED_STREAMS;
+    }
+
+    @Override
+    public boolean maySpread() {
+        return allNodesRotate()
+                && hasRoomToSpread()
+                && groupIds().stream().noneMatch(groups::mayBeDown);
     }
 
     private ShardGroupId awaitWritable(ShardGroupId group, Deadline deadline) {

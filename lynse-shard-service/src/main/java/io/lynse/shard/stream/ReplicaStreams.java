@@ -74,6 +74,15 @@ public final class ReplicaStreams {
         }
     }
 
+    /** Returns the number of streams, or 0 in quarantine. Does not block. */
+    public int streamCount() {
+        try {
+            return events().streamCount();
+        } catch (LynseException quarantined) {
+            return 0;
+        }
+    }
+
     /** Returns the settings that a standalone node has recorded. Returns null in quarantine. */
     public @Nullable LogSettings logSettings() {
         try {

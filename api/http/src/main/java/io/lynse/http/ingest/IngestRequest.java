@@ -45,6 +45,9 @@ public final class IngestRequest extends EventCollector {
     private static final String REFUSED_HEADER = "X-Lynse-Refused";
     private static final String WITHOUT_TIMESTAMP_HEADER = "X-Lynse-Without-Timestamp";
 
+    /** Marks a generated key, so that a retry is routed like its first attempt. */
+    private static final String ROTATABLE_KEY_PREFIX = "rotatable-";
+
     private final HttpServletRequest http;
     private final HttpServletResponse response;
     private final LogBackend backend;
@@ -211,9 +214,16 @@ public final class IngestRequest extends EventCollector {
                         : new GroupOffset.Continued(EpochTimes.NONE, rotation, rotation);
         GroupOffset.Continued next =
                 used.next(lines.endNanos(), Rotation.isSkewed(parts, shardCount()), shardCount());
+        if (next.others() != 0 && !backend.maySpread())
+            next = new GroupOffset.Continued(next.lastNanos(), next.last(), 0);
         // An older node rejects a context with offsets.
         if ((next.last() != 0 || next.others() != 0) && backend.allNodesRotate())
             lines.addToContext(next, response);
+    }
+
+    private IdempotencyKey generateKey() {
+        String prefix = isRotatable() && backend.maySpread() ? ROTATABLE_KEY_PREFIX : "";
+        return new IdempotencyKey(prefix + UUID.randomUUID());
     }
 
     private IngestReport storeWithoutKey(List<IngestPart> parts, boolean partial) {
@@ -222,8 +232,7 @@ public final class IngestRequest extends EventCollector {
         for (IngestPart part : parts)
             fingerprint = 31 * (31 * fingerprint + part.shard()) + part.events();
         IdempotencyKey earlier = retryKeys.take(fingerprint, System.nanoTime());
-        IdempotencyKey generated =
-                earlier != null ? earlier : new IdempotencyKey(UUID.randomUUID().toString());
+        IdempotencyKey generated = earlier != null ? earlier : generateKey();
         boolean storedInPart = earlier != null;
         try {
             IngestReport report =
@@ -234,7 +243,7 @@ public final class IngestRequest extends EventCollector {
                                     generated,
                                     0,
                                     partial,
-                                    isRotatable()),
+                                    generated.text().startsWith(ROTATABLE_KEY_PREFIX)),
                             deadline);
             LynseError failure = report.failure();
             storedInPart =

@@ -40,6 +40,16 @@ public final class ScopedLogBackend implements LogBackend {
     }
 
     @Override
+    public boolean hasRoomToSpread() {
+        return all.hasRoomToSpread();
+    }
+
+    @Override
+    public boolean maySpread() {
+        return all.maySpread();
+    }
+
+    @Override
     public int replicationFactor() {
         return all.replicationFactor();
     }

@@ -53,6 +53,14 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     final List<Long> digests = new CopyOnWriteArrayList<>();
     public volatile @Nullable LynseError failure;
 
+    /** Whether each request was allowed to rotate. */
+    final List<Boolean> rotatable = new CopyOnWriteArrayList<>();
+
+    volatile boolean maySpread = true;
+
+    /** Whether the groups fail after they may have stored the events. */
+    volatile boolean outcomeUnknown;
+
     public IngestFixture(Map<String, Object> settings, Class<?>... protocols) {
         server = new TestServer(new InMemoryDatabases(false), this, settings, protocols);
     }
@@ -61,7 +69,10 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
         events.clear();
         parts.clear();
         digests.clear();
+        rotatable.clear();
         failure = null;
+        maySpread = true;
+        outcomeUnknown = false;
     }
 
     public HttpResponse<byte[]> send(String method, String path, byte[] body, String... headers) {
@@ -81,6 +92,11 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     }
 
     @Override
+    public boolean maySpread() {
+        return maySpread;
+    }
+
+    @Override
     public int replicationFactor() {
         return 1;
     }
@@ -89,6 +105,12 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         LynseError error = failure;
         if (error != null) throw new LynseException(error);
+        rotatable.add(ingest.rotatable());
+        if (outcomeUnknown) {
+            var report = new IngestReport(ingest);
+            report.failRemaining(ingest.parts(), new LynseError.OutcomeUnknown("no response"));
+            return report;
+        }
         digests.add(ingest.digest());
         for (IngestPart part : ingest.parts()) {
             int count = part.streams().stream().mapToInt(IngestPart.StreamEvents::count).sum();

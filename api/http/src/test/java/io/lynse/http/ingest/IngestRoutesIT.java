@@ -58,6 +58,22 @@ class IngestRoutesIT {
     }
 
     @Test
+    void aRetryWithoutAKeyRotatesOnlyIfItsFirstAttemptDid() {
+        for (boolean first : List.of(true, false)) {
+            LOGS.reset();
+            LOGS.maySpread = first;
+            LOGS.outcomeUnknown = true;
+            LOGS.post("/api/v1/ingest/raw", "retried");
+            LOGS.maySpread = !first;
+            LOGS.outcomeUnknown = false;
+            LOGS.post("/api/v1/ingest/raw", "retried");
+            LOGS.post("/api/v1/ingest/raw", "retried");
+
+            assertThat(LOGS.rotatable).containsExactly(first, first, !first);
+        }
+    }
+
+    @Test
     void verbatimEventsKeepTheirFieldsWhateverTheLineContains() {
         var response =
                 LOGS.post(

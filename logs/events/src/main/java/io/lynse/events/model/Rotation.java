@@ -20,6 +20,12 @@ public final class Rotation {
 
     static final int BYTES_MIN = 64 << 10;
 
+    /**
+     * Events stay in the groups of their hosts while any group has this many streams. It is half of
+     * a group's limit, because one rotation can add all streams of a group to another one.
+     */
+    public static final int CROWDED_STREAMS = 500;
+
     /** A request is skewed if one group has more than this multiple of the others' average. */
     private static final int SKEW_FACTOR = 2;
 

@@ -28,8 +28,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
@@ -50,7 +52,7 @@ public final class StreamTable implements AutoCloseable {
     private static final AtomicLong VERSIONS = new AtomicLong();
 
     private final SegmentCache cache;
-    private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
+    private final NavigableMap<String, List<EventBlock>> streams = new ConcurrentSkipListMap<>();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private final IdWindow ids;
@@ -90,6 +92,11 @@ public final class StreamTable implements AutoCloseable {
                             .map(block -> EventBlock.open(stream.name(), block, directory, cache))
                             .toList());
         }
+    }
+
+    /** Returns the number of streams. Takes no lock, because a probe must not wait for an entry. */
+    public int streamCount() {
+        return streams.size();
     }
 
     /** Returns the first name that would exceed {@link #STREAMS_MAX}, or null if all fit. */
