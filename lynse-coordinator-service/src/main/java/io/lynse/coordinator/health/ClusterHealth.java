@@ -37,6 +37,7 @@ public final class ClusterHealth {
     private final Map<ShardGroupId, ReplicationLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Lsn> committed = new ConcurrentHashMap<>();
     private final Map<String, Integer> formatLevels = new ConcurrentHashMap<>();
+    private final Map<String, Integer> streamCounts = new ConcurrentHashMap<>();
     private final Map<String, UploadReport> lastUploads = new ConcurrentHashMap<>();
     private volatile Supplier<Optional<UploadReport>> imageUploads = Optional::empty;
     private volatile boolean hasStreams;
@@ -50,6 +51,8 @@ public final class ClusterHealth {
         // The member at a wiped node's address still shows which version runs there.
         if (report != null) formatLevels.put(status.member().uri(), report.formatLevel());
         if (report != null && report.hasStreams() && status.isHealthy()) hasStreams = true;
+        if (report != null && status.isHealthy())
+            streamCounts.put(status.member().uri(), report.streamCount());
         nodes.put(status.member().uri(), status);
     }
 
@@ -114,6 +117,7 @@ public final class ClusterHealth {
         lagging.removeIf(uris);
         formatLevels.keySet().removeIf(uris);
         lastUploads.keySet().removeIf(uris);
+        streamCounts.keySet().removeIf(uris);
     }
 
     /** Returns a member's last upload report, even if the member is down. */
@@ -141,6 +145,13 @@ public final class ClusterHealth {
     /** Returns whether any member has ever reported a log stream. */
     public boolean hasStreams() {
         return hasStreams;
+    }
+
+    /** Returns the largest number of log streams in a member's last report, even if it is down. */
+    public int largestStreamCount() {
+        int largest = 0;
+        for (int count : streamCounts.values()) largest = Math.max(largest, count);
+        return largest;
     }
 
     /** Returns the node's status, or empty before its first probe. */

@@ -53,6 +53,7 @@ import java.util.stream.Collectors;
  * @param uploads the state of its uploads, or null if it has no object store
  * @param memory the use of its memory plan, or empty if its version does not report it
  * @param coldCollections the ids of the collections whose vector index it is building or loading
+ * @param streamCount the number of its log streams, or 0 if its version does not report it
  */
 public record NodeReport(
         NodeId nodeId,
@@ -84,7 +85,8 @@ public record NodeReport(
         boolean hasStreams,
         @Nullable UploadReport uploads,
         List<MemoryUsage> memory,
-        Set<Long> coldCollections) {
+        Set<Long> coldCollections,
+        int streamCount) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
@@ -128,6 +130,7 @@ public record NodeReport(
                 reply.getHasStreams(),
                 reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null,
                 MemoryWire.usage(reply.getMemoryList()),
-                Set.copyOf(reply.getColdCollectionsList()));
+                Set.copyOf(reply.getColdCollectionsList()),
+                reply.getStreamCount());
     }
 }

@@ -593,7 +593,8 @@ class FailoverPolicyTest {
                         false,
                         null,
                         List.of(),
-                        Set.of()),
+                        Set.of(),
+                        0),
                 new Epoch(7),
                 DETECTION);
     }

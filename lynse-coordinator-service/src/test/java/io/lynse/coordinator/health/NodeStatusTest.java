@@ -160,7 +160,8 @@ class NodeStatusTest {
                         false,
                         null,
                         List.of(),
-                        Set.of()),
+                        Set.of(),
+                        0),
                 "");
     }
 }

@@ -67,7 +67,8 @@ class StallDetectorTest {
                         false,
                         null,
                         List.of(),
-                        Set.of());
+                        Set.of(),
+                        0);
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

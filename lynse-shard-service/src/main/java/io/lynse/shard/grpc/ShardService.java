@@ -628,6 +628,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         // Each level includes the lower ones, and level 1 requires streams.
                         .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.LATEST)
                         .setHasStreams(streams != null && streams.hasStreams())
+                        .setStreamCount(streams == null ? 0 : streams.streamCount())
                         .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                         .addAllColdCollections(cold)
                         .setStaleCalls(staleEpochCounter.count());
