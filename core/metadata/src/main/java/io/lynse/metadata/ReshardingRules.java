@@ -32,12 +32,11 @@ public final class ReshardingRules {
             String reason =
                     running.isSwitched()
                             ? "collection %s still keeps the data from before its last resharding;"
-                                    + " wait until it is dropped, or run lynse cluster reshard %s"
-                                    + " --finish"
+                                  + " wait until it is dropped, or run lynse cluster reshard with"
+                                  + " --finish"
                             : "collection %s is already being resharded; wait, or run lynse cluster"
-                                    + " reshard %s --cancel";
-            String name = collection.name().toString();
-            return Optional.of(new LynseError.Conflict(reason.replace("%s", name)));
+                                    + " reshard with --cancel";
+            return Optional.of(new LynseError.Conflict(reason.formatted(collection.name())));
         }
         if (shards == collection.table().groups().size()) {
             return Optional.of(

@@ -41,6 +41,7 @@ public final class ReshardingLoop implements AutoCloseable {
     /** The longest seal. Clients' writes wait longer than this, so they outlast a failed switch. */
     private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(8);
 
+    private static final Duration CANCELLATION_RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
 
     /**
@@ -130,6 +131,7 @@ public final class ReshardingLoop implements AutoCloseable {
         // Only the active run accesses these fields.
         private @Nullable Deadline graceEnd;
         private boolean backedOff;
+        private boolean cancellationStarted;
         private int costlyFailures;
 
         Job(CollectionId origin, CollectionId target) {
@@ -152,6 +154,10 @@ public final class ReshardingLoop implements AutoCloseable {
             if (lease == null || collection == null) return;
             Resharding.Phase phase = collection.requireResharding().phase();
             BooleanSupplier wanted = () -> isWanted(lease, phase);
+            // A cancellation has no step at which it could back off without blocking clients.
+            if (phase == Resharding.Phase.CANCELLING && cancellationStarted)
+                waitWhile(Deadline.after(CANCELLATION_RETRY_DELAY), wanted);
+            cancellationStarted = phase == Resharding.Phase.CANCELLING;
             try {
                 if (run(collection, wanted) instanceof Step.Failed(String reason))
                     onFailure(collection, reason);
