@@ -32,8 +32,8 @@ public final class ReshardingRules {
             String reason =
                     running.isSwitched()
                             ? "collection %s still keeps the data from before its last resharding;"
-                                  + " wait until it is dropped, or run lynse cluster reshard with"
-                                  + " --finish"
+                                    + " wait until it is dropped, or run lynse cluster reshard with"
+                                    + " --finish"
                             : "collection %s is already being resharded; wait, or run lynse cluster"
                                     + " reshard with --cancel";
             return Optional.of(new LynseError.Conflict(reason.formatted(collection.name())));
