@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Writes test data, and calls the backup routes. */
-record BackupClient(Api api) {
+public record BackupClient(Api api) {
     static final Map<String, Object> COLLECTION =
             Map.of("database_name", "shop", "collection_name", "items");
 
@@ -57,7 +57,7 @@ record BackupClient(Api api) {
     }
 
     /** Runs a command that must succeed, and returns its result. */
-    JsonNode run(String command, Map<String, ?> body) throws IOException {
+    public JsonNode run(String command, Map<String, ?> body) throws IOException {
         JsonNode job = finish(command, body);
         assertThat(job.path("state").asString()).as("%s", job).isEqualTo("done");
         return job.path("result");

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
-import io.lynse.testkit.process.Node;
 import io.lynse.tests.streams.NumberedEvents;
 
 import tools.jackson.databind.JsonNode;
@@ -26,7 +25,7 @@ import java.util.UUID;
  * Sends each request to random nodes until one of them acknowledges it. All attempts have the same
  * idempotency key, so the models need no unknown outcomes. Thread-safe.
  */
-final class RetryingClient {
+public final class RetryingClient {
     static final String DATABASE = "soak";
     static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Set<Integer> RETRYABLE = Set.of(429, 503, 504);
@@ -39,26 +38,25 @@ final class RetryingClient {
     private final List<Api> servers;
     private final Random random;
 
-    RetryingClient(List<Node> nodes, long seed) {
-        servers = nodes.stream().map(node -> node.api().withTimeout(TIMEOUT)).toList();
+    public RetryingClient(List<Api> servers, long seed) {
+        this.servers = servers.stream().map(api -> api.withTimeout(TIMEOUT)).toList();
         random = new Random(seed);
     }
 
-    JsonNode post(String path, Map<String, ?> body) {
-        byte[] json = Api.JSON.writeValueAsBytes(body);
+    public JsonNode post(String path, Map<String, ?> body) {
+        return send("POST", path, "application/json", Api.JSON.writeValueAsBytes(body)).json();
+    }
+
+    /** Sends any request. Fails unless the final response has the status 200. */
+    public ApiResponse send(String method, String path, String contentType, byte[] body) {
         return retry(
-                        path,
-                        (api, key) ->
-                                api.send(
-                                        "POST",
-                                        path,
-                                        Map.of(
-                                                "Content-Type",
-                                                "application/json",
-                                                "Idempotency-Key",
-                                                key),
-                                        json))
-                .json();
+                path,
+                (api, key) ->
+                        api.send(
+                                method,
+                                path,
+                                Map.of("Content-Type", contentType, "Idempotency-Key", key),
+                                body));
     }
 
     /** Calls a route of a collection, and returns the {@code params} of the response. */

@@ -95,7 +95,9 @@ class SoakRun {
     }
 
     private List<Workload> createWorkloads(EqualCluster cluster, Node survivor) {
-        var client = new RetryingClient(cluster.nodes(), settings.seed());
+        var client =
+                new RetryingClient(
+                        cluster.nodes().stream().map(Node::api).toList(), settings.seed());
         client.post("/create_database", Map.of("database_name", RetryingClient.DATABASE));
         client.post(
                 "/cluster/set-retention",

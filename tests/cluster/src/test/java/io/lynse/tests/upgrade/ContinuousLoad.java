@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Writes and reads collections and streams in threads of their own, and records every failure. */
-final class ContinuousLoad implements AutoCloseable {
+public final class ContinuousLoad implements AutoCloseable {
     /** Leaves processor time for the nodes that start. */
     private static final Duration PAUSE = Duration.ofMillis(40);
 
-    private interface Operation {
+    public interface Operation {
         void run() throws IOException;
     }
 
@@ -23,6 +23,11 @@ final class ContinuousLoad implements AutoCloseable {
     private final List<AtomicLong> completed = new ArrayList<>();
     private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean running = true;
+
+    /** Repeats each operation in a thread of its own. */
+    public ContinuousLoad(List<Operation> operations) {
+        operations.forEach(this::repeat);
+    }
 
     ContinuousLoad(List<NumberedRows> collections, List<NumberedLogs> streams) {
         for (NumberedLogs logs : streams) {
@@ -37,7 +42,7 @@ final class ContinuousLoad implements AutoCloseable {
     }
 
     /** Waits until every thread has completed more requests. Fails if any request has failed. */
-    void awaitProgress() {
+    public void awaitProgress() {
         List<Long> before = completed.stream().map(AtomicLong::get).toList();
         for (int i = 0; i < before.size(); i++) {
             AtomicLong count = completed.get(i);

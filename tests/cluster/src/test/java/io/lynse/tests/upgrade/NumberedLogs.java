@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
  */
 final class NumberedLogs {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final int HOSTS = 5;
     private static final int ERROR_EVERY = 3;
     private static final int PAGE = 7;
 
@@ -32,9 +31,16 @@ final class NumberedLogs {
 
     private final RoundRobin client;
     private final Protocol protocol;
+    private final int hosts;
     private volatile int acknowledged;
 
     NumberedLogs(RoundRobin client, Protocol protocol) {
+        this(client, protocol, 5);
+    }
+
+    /** Assigns the events to the hosts in turn. */
+    NumberedLogs(RoundRobin client, Protocol protocol, int hosts) {
+        this.hosts = hosts;
         this.client = client;
         this.protocol = protocol;
     }
@@ -52,9 +58,7 @@ final class NumberedLogs {
     /** Sends lines with an {@code Idempotency-Key} that depends only on the range. */
     void sendRaw(int from, int to) throws IOException {
         String lines =
-                IntStream.range(from, to)
-                        .mapToObj(NumberedLogs::line)
-                        .collect(Collectors.joining("\n"));
+                IntStream.range(from, to).mapToObj(this::line).collect(Collectors.joining("\n"));
         var headers = Map.of("X-Index", protocol.name(), "Idempotency-Key", from + "-" + to);
         JsonNode response = send("/api/v1/ingest/raw", headers, lines);
         assertThat(response.at("/data/accepted").asInt()).isEqualTo(to - from);
@@ -84,10 +88,10 @@ final class NumberedLogs {
 
         String totals = "n<%d | stats count, sum(n), max(n) by host | sort host".formatted(end);
         JsonNode rows = query(totals, 100, 0).path("rows");
-        assertThat(rows).hasSize(HOSTS);
-        for (int host = 0; host < HOSTS; host++) {
+        assertThat(rows).hasSize(hosts);
+        for (int host = 0; host < hosts; host++) {
             var expected =
-                    IntStream.iterate(host, n -> n < end, n -> n + HOSTS).summaryStatistics();
+                    IntStream.iterate(host, n -> n < end, n -> n + hosts).summaryStatistics();
             assertThat(rows.get(host).valueStream().skip(1).map(JsonNode::asLong))
                     .as("%s: %s", totals, rows)
                     .containsExactly(
@@ -148,8 +152,8 @@ final class NumberedLogs {
         return START.plusMillis(n);
     }
 
-    private static String line(int n) {
+    private String line(int n) {
         return "{\"@timestamp\":\"%s\",\"host\":\"web-%d\",\"level\":\"%s\",\"n\":%d,\"msg\":\"order paid\"}"
-                .formatted(time(n), n % HOSTS, n % ERROR_EVERY == 0 ? "error" : "info", n);
+                .formatted(time(n), n % hosts, n % ERROR_EVERY == 0 ? "error" : "info", n);
     }
 }
