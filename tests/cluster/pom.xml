@@ -156,7 +156,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun</test>
+        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun,GrowthUpgradeRun</test>
       </properties>
     </profile>
     <!-- mvn -Pcosts verify -->
