@@ -5,11 +5,12 @@ Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
-lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip or loki-pushes.zip. The default is all of them.
+lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
+multivectors-cluster.zip or resharding.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
-It needs Linux and the Python standard library.
+It needs Linux and the Python standard library. resharding.zip also needs the debugger jdb of JDK 25 on the PATH.
 """
 
 import hashlib
@@ -43,6 +44,7 @@ NODE_PORT = 8590
 SHARD_PORTS = {"sg0-primary": 8591, "sg0-replica": 8592, "sg1-primary": 8593}
 COORDINATOR_PORT = 8594
 QDRANT_PORT = 8595
+DEBUGGER_PORT = 8596
 EQUAL_NODE_PORTS = {"node-1": 8601, "node-2": 8602, "node-3": 8603}
 CLUSTER_PORT_OFFSET = 10
 DATABASE = "released"
@@ -1444,6 +1446,80 @@ def make_logql_rules(servers: Servers, archive: Path) -> None:
                                             "import": request, "exchanges": [alerts]})
 
 
+def write_resharded_collection(port: int, name: str) -> AttachmentCollection:
+    """Creates a collection on one shard group, with each kind of content that a resharding copies."""
+    collection = AttachmentCollection(port, name)
+    collection.call("/required_collection", dim=DIMENSION, shards=1, description="Größe 八")
+    collection.write("/add", mixed_ids(0, 40), key="before")
+    collection.create_field("named16", "float16")
+    collection.attach_named("named16", mixed_ids(10, 30))
+    collection.attach_sparse(mixed_ids(5, 25))
+    collection.delete_group("g1")
+    collection.write_blob("Größe/八", 100)
+    collection.write_blob("three-chunks", 140_000)
+    return collection
+
+
+def kill_while_sealed(servers: Servers, start_resharding: Callable[[], object]) -> None:
+    """Kills the node before the second change of access, when the source is sealed and the target is not open."""
+    with subprocess.Popen(["jdb", "-attach", f"{HOST}:{DEBUGGER_PORT}"], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, text=True) as debugger:
+        def send_and_await(command: str, response: str) -> None:
+            assert debugger.stdin and debugger.stdout
+            print(command, file=debugger.stdin, flush=True)
+            require(any(response in line for line in debugger.stdout), f"jdb ended before it printed {response}")
+
+        send_and_await("stop in io.lynse.coordinator.reshard.Step$SetAccess.<init>", "breakpoint")
+        start_resharding()
+        send_and_await("", "Breakpoint hit")
+        send_and_await("cont", "Breakpoint hit")
+        servers.kill()
+
+
+def make_resharding(servers: Servers, archive: Path) -> None:
+    """One equal node with two shard groups, and collections in three states of a resharding."""
+    port = EQUAL_NODE_PORTS["node-1"]
+
+    def start() -> None:
+        servers.launch(port, "server", "--config", "node-1.yaml", "--retention", "36500d")
+        servers.await_ready()
+        wait_until("the node leads", lambda: call(port, "/create_database", {"database_name": DATABASE}))
+
+    def stages() -> Json:
+        return {each["collection_name"]: each["stage"] for each in call(port, "/cluster/reshard")["reshardings"]}
+
+    write_single_node_cluster(servers.folder, groups=2)
+    agent = f"-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address={HOST}:{DEBUGGER_PORT}"
+    servers.variables["LYNSE_JAVA_OPTS"] = f"{os.environ.get('LYNSE_JAVA_OPTS', '')} -Xshare:auto {agent}"
+    start()
+    finished, switched, sealed = (write_resharded_collection(port, name) for name in ("finished", "switched", "sealed"))
+    for collection in (finished, switched):
+        collection.call("/cluster/reshard", shards=2)
+    wait_until("both have switched", lambda: stages() == {"finished": "grace_period", "switched": "grace_period"})
+    finished.call("/cluster/reshard/finish")
+    wait_until("one source is dropped", lambda: "finished" not in stages())
+    # Only the source has the results of the earlier writes.
+    finished.keyed_writes.clear()
+    finished.attach_writes.clear()
+    call(port, "/cluster/set-replication-factor", {"replication_factor": 2, "confirm": True})
+    send(port, "/api/v1/ingest/raw", b"the first event records the log settings", more_headers={"X-Index": "app"})
+    cache = servers.folder / "node-1/cluster_state.cache.json"
+    wait_until("the time slices of Loki entries are recorded", lambda: "sliced_from" in cache.read_text())
+    servers.stop()
+
+    start()
+    call(port, "/cluster/set-replication-factor", {"replication_factor": 1, "confirm": True})
+    for collection in (finished, switched):
+        collection.write("/add", mixed_ids(40, 50), key="after")
+    # The switch changes the bucket table in the configuration.
+    exchanges = [*finished.record(), *switched.record(),
+                 *(each for each in sealed.record() if each["path"] != "/get_collection_config")]
+    commits = lucene_commits(servers.folder)
+    kill_while_sealed(servers, lambda: sealed.call("/cluster/reshard", shards=2))
+    require(commits <= lucene_commits(servers.folder), "the last writes were flushed; run the script again")
+    write_archive(servers.folder, archive, {"host": HOST, "port": port, "exchanges": exchanges})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1452,7 +1528,7 @@ def main() -> None:
               "changes-node.zip": make_changes_node, "changes-cluster.zip": make_changes_cluster,
               "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster,
               "indexes.zip": make_indexes, "options.zip": make_options, "logql-rules.zip": make_logql_rules,
-              "loki-pushes.zip": make_loki_pushes,
+              "loki-pushes.zip": make_loki_pushes, "resharding.zip": make_resharding,
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):

@@ -82,6 +82,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have a node with the content ids of Loki pushes. */
     static final List<String> CONTENT_ID_VERSIONS = List.of("v12");
 
+    /** The format versions that have a cluster with finished and unfinished reshardings. */
+    static final List<String> RESHARDING_VERSIONS = List.of("v13");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;
