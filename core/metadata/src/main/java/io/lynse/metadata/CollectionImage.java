@@ -121,7 +121,9 @@ public record CollectionImage(
     }
 
     public CollectionInfo info() {
-        return new CollectionInfo(origin, name, dimension, elementType, description, indexMode, id);
+        int reshardedTo = id.equals(origin) ? 0 : table.groups().size();
+        return new CollectionInfo(
+                origin, name, dimension, elementType, description, indexMode, id, reshardedTo);
     }
 
     public Generation generation() {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param dimension the vector dimension, or 0 until the first insert
  * @param indexMode the requested index, or null if there is none
  * @param generation the id of the stored copy, which a resharding replaces
+ * @param reshardedTo the number of shard groups that a resharding has set, or 0
  */
 public record CollectionInfo(
         CollectionId id,
@@ -20,7 +21,8 @@ public record CollectionInfo(
         ElementType elementType,
         @Nullable String description,
         @Nullable IndexMode indexMode,
-        CollectionId generation) {
+        CollectionId generation,
+        int reshardedTo) {
 
     /** Describes a collection that was never resharded, or one generation in a shard group. */
     public CollectionInfo(
@@ -30,7 +32,7 @@ public record CollectionInfo(
             ElementType elementType,
             @Nullable String description,
             @Nullable IndexMode indexMode) {
-        this(id, name, dimension, elementType, description, indexMode, id);
+        this(id, name, dimension, elementType, description, indexMode, id, 0);
     }
 
     /** Returns the metric that orders the search results of this collection. */

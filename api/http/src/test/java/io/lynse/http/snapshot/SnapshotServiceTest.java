@@ -578,7 +578,8 @@ class SnapshotServiceTest {
                         old.elementType(),
                         old.description(),
                         old.indexMode(),
-                        new CollectionId(old.id().value() + 1));
+                        new CollectionId(old.id().value() + 1),
+                        2);
         return new CollectionStats(
                 info,
                 stats.rows(),

@@ -105,6 +105,8 @@ public final class CollectionReads {
     private CollectionConfig config(Schema schema) {
         var settings = new Settings(backend.catalog().properties(schema.name()));
         CollectionConfig.Builder config = settings.config().toBuilder();
+        int reshardedTo = backend.catalog().describeCollection(schema.name()).reshardedTo();
+        if (reshardedTo > 0) config.getParamsBuilder().setShardNumber(reshardedTo);
         SortedMap<String, VectorParams> dense = denseVectors(schema, settings.dense());
         VectorsConfig.Builder vectors = config.getParamsBuilder().getVectorsConfigBuilder();
         if (dense.keySet().equals(Set.of(""))) {

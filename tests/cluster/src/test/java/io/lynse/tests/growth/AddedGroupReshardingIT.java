@@ -83,6 +83,8 @@ class AddedGroupReshardingIT {
                 assertThat(command.awaitExit()).as(command::output).isZero();
             }
             assertThat(items.groups()).containsExactlyInAnyOrder("sg0", "sg1");
+            JsonNode description = items.qdrant("GET", "/collections/" + Items.NAME, Map.of());
+            assertThat(description.requiredAt("/config/params/shard_number").asInt()).isEqualTo(2);
             assertThat(Items.linkedRows(new Api(nodes.uris().getLast(), "")))
                     .as("rows in the new group's graph")
                     .isGreaterThan(2048);
