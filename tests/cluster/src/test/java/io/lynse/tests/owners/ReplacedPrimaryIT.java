@@ -160,13 +160,16 @@ class ReplacedPrimaryIT {
         startCoordinator();
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);
-        assertThat(
-                        api.get("/cluster_info?tables=false")
-                                .params()
-                                .at("/shard_groups/0/nodes")
-                                .valueStream()
-                                .map(node -> node.path("state").asString()))
-                .containsExactlyInAnyOrder("healthy", "other_cluster");
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                api.get("/cluster_info?tables=false")
+                                                        .params()
+                                                        .at("/shard_groups/0/nodes")
+                                                        .valueStream()
+                                                        .map(node -> node.path("state").asString()))
+                                        .containsExactlyInAnyOrder("healthy", "other_cluster"));
     }
 
     /** The backup is from an earlier epoch, as is usual for a backup of a stopped node. */
