@@ -196,7 +196,13 @@ final class CapacityBenchmark implements Benchmark {
             Clients clients = Clients.load(nodes.stream().map(Node::api).toList());
             long rounds = WARM_UP_PER_NODE.multipliedBy(size).dividedBy(WARM_UP_ROUND);
             for (int round = 0; round < rounds; round++) {
-                clients.run(LOADS.get(round % LOADS.size()), WARM_UP_ROUND);
+                try {
+                    clients.run(LOADS.get(round % LOADS.size()), WARM_UP_ROUND);
+                } catch (IOException failed) {
+                    // Cold JVMs that share the cores can exceed a timeout.
+                    if (round >= rounds / 2) throw failed;
+                    System.out.printf("warm-up round %d: %s%n", round, failed.getMessage());
+                }
             }
             EqualCluster.awaitHealthy(nodes.getFirst(), size);
             Usage idle = measureIdle(nodes);
