@@ -4,6 +4,7 @@ import io.lynse.coordinator.failover.ForcePromotionPolicy;
 import io.lynse.coordinator.failover.ForcedPromotion;
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.PromotionStats;
+import io.lynse.coordinator.failover.ReshardingLoss;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.GroupAssignment;
@@ -139,8 +140,7 @@ public final class ForcePromotionService {
         return report;
     }
 
-    private static String describeLoss(
-            ShardGroupImage group, MemberImage candidate, NodeReport report) {
+    private String describeLoss(ShardGroupImage group, MemberImage candidate, NodeReport report) {
         String details =
                 group.activeMembers().contains(candidate)
                         ? "The member is in sync, so it has every acknowledged write unless its"
@@ -160,6 +160,10 @@ public final class ForcePromotionService {
         } else if (!report.problem().isEmpty()) {
             details += ". The member reports: " + report.problem();
         }
+        details +=
+                ReshardingLoss.ofPromotion(authority.image(), group.id())
+                        .map(loss -> ". " + loss)
+                        .orElse("");
         return "accept_data_loss: promoting "
                 + candidate
                 + " of shard group "

@@ -2,6 +2,7 @@ package io.lynse.coordinator.restore;
 
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.PromotionStats;
+import io.lynse.coordinator.failover.ReshardingLoss;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.NodeStatus;
@@ -151,6 +152,7 @@ final class GroupRestore {
                 group,
                 members,
                 manifest.lsn(),
+                ReshardingLoss.ofRestore(image, id).orElse(null),
                 lossAccepted,
                 chosen == null ? null : chosen.uri())) {
             case RestoreStep.Forbidden(String reason) -> fail(reason);

@@ -18,7 +18,8 @@ import java.util.Map;
  *
  * <p>Only an empty member receives the checkpoint. Its promotion makes every other member stale,
  * and replication then rebuilds them. A member with intact data therefore forbids the restore. A
- * member that may have data, because it is unreachable or corrupt, needs the operator's consent.
+ * member that may have data, because it is unreachable or corrupt, needs the operator's consent. So
+ * does a checkpoint that may predate a resharding.
  */
 final class GroupRestorePolicy {
     private GroupRestorePolicy() {}
@@ -53,12 +54,14 @@ final class GroupRestorePolicy {
      *
      * @param members the responses by member address
      * @param checkpoint the LSN of the checkpoint
+     * @param reshardingLoss the old rows that the checkpoint may lack, or null if there are none
      * @param current the address that an earlier step chose, or null
      */
     static RestoreStep decide(
             ShardGroupImage group,
             Map<String, MemberData> members,
             Lsn checkpoint,
+            @Nullable String reshardingLoss,
             boolean lossAccepted,
             @Nullable String current) {
         var installed = new ArrayList<MemberImage>();
@@ -92,13 +95,19 @@ final class GroupRestorePolicy {
                                 + " checkpoint instead, move that member's data directory away");
             }
         }
-        // No member of a group that awaits its first restore has accepted a write.
-        if (!atRisk.isEmpty() && !lossAccepted && !group.awaitsRestore()) {
-            return new RestoreStep.Forbidden(
+        var losses = new ArrayList<String>();
+        if (!atRisk.isEmpty()) {
+            losses.add(
                     String.join(", ", atRisk)
                             + ". Such a member may have writes that the object store lacks, and a"
-                            + " restore discards them. Bring the member back, or add"
-                            + " --accept-data-loss (accept_data_loss)");
+                            + " restore discards them. Bring the member back if you can");
+        }
+        if (reshardingLoss != null) losses.add(reshardingLoss);
+        // No member of a group that awaits its first restore has accepted a write.
+        if (!losses.isEmpty() && !lossAccepted && !group.awaitsRestore()) {
+            return new RestoreStep.Forbidden(
+                    String.join(". ", losses)
+                            + ". To proceed, add --accept-data-loss (accept_data_loss)");
         }
         List<MemberImage> candidates = installed.isEmpty() ? empty : installed;
         if (candidates.isEmpty()) return new RestoreStep.NoEmptyMember();

@@ -91,6 +91,16 @@ class GroupRestorePolicyTest {
     }
 
     @Test
+    void oneRefusalStatesTheLossOfAMemberAndOfAResharding() {
+        assertThat(
+                        GroupRestorePolicy.decide(
+                                GROUP, Map.of("b", empty("b")), CHECKPOINT, "db/rows", false, null))
+                .isInstanceOfSatisfying(
+                        RestoreStep.Forbidden.class,
+                        refusal -> assertThat(refusal.reason()).contains("c does not", "db/rows"));
+    }
+
+    @Test
     void anInterruptedRestoreContinuesOnTheMemberThatHasTheCheckpoint() {
         assertThat(
                         decide(
@@ -113,6 +123,7 @@ class GroupRestorePolicyTest {
                                 GROUP,
                                 Map.of("b", empty("b"), "c", empty("c")),
                                 CHECKPOINT,
+                                null,
                                 true,
                                 "b"))
                 .isEqualTo(new RestoreStep.Fill(B));
@@ -136,7 +147,7 @@ class GroupRestorePolicyTest {
 
     private static RestoreStep decide(
             ShardGroupImage group, Map<String, MemberData> members, boolean lossAccepted) {
-        return GroupRestorePolicy.decide(group, members, CHECKPOINT, lossAccepted, null);
+        return GroupRestorePolicy.decide(group, members, CHECKPOINT, null, lossAccepted, null);
     }
 
     private static MemberData empty(String node) {

@@ -278,7 +278,8 @@ final class ClusterCommand implements Runnable {
                             names = "--accept-data-loss",
                             description =
                                     "also restore if a member is unreachable or corrupt, and"
-                                            + " discard its data")
+                                        + " discard its data; or if the checkpoint may predate a"
+                                        + " resharding")
                     boolean acceptDataLoss)
             throws InterruptedException {
         try (var client = connect(url, apiKey, CALL_TIMEOUT)) {

@@ -55,7 +55,7 @@ class ClusterRestoreIT {
             assertThat(restoreGroup(api, "sg0").status()).isEqualTo(409);
             assertThat(restoreGroup(api, "sg9").status()).isEqualTo(404);
 
-            Objects.requireNonNull(nodes.remove(0)).close();
+            stopNode(0);
             assertThat(restoreGroup(api, "sg0").error()).contains("accept_data_loss");
             startNode(0, "wiped", Map.of());
             await().atMost(Server.TIMEOUT)
@@ -100,6 +100,64 @@ class ClusterRestoreIT {
         }
     }
 
+    @Test
+    void aReturnToAStateBeforeAReshardingNamesTheCollection() throws IOException {
+        startNodes("first", Map.of());
+        try (Server coordinator = startCoordinator("first", Map.of(), 0)) {
+            Api api = coordinator.api();
+            var data = new SampleData(api);
+            data.load();
+            var narrow = Map.of("database_name", "db", "collection_name", "narrow");
+            api.callWithRetry(
+                    "/required_collection",
+                    RequestBodies.merge(narrow, Map.of("dim", 2, "shards", 1)));
+            data.upload();
+
+            // Without a store on one node, the uploads after the switch cannot complete.
+            stopNode(0);
+            nodes.put(
+                    0,
+                    Server.node(directory.resolve("first0"), "127.0.0.1", ports.get(0), Map.of()));
+            // The replica misses the resharding.
+            stopNode(2);
+            var widened = RequestBodies.merge(narrow, Map.of("shards", 2, "force", true));
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(() -> api.call("/cluster/reshard", widened));
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            () ->
+                                    api.get("/cluster/reshard")
+                                            .params()
+                                            .at("/reshardings/0/switched")
+                                            .asBoolean(false));
+            stopNode(1);
+            startNode(2, "first", Map.of());
+            awaitRefusal(api, "force-promote", Map.of("group", "sg1", "to", uri(2)), 400);
+
+            stopNode(2);
+            startNode(1, "wiped", Map.of());
+            startNode(2, "wiped", Map.of());
+            awaitRefusal(api, "restore-group", Map.of("group", "sg1"), 409);
+            var accepted = Map.of("group", "sg1", "accept_data_loss", true);
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(() -> api.call("/cluster/restore-group", accepted));
+        }
+    }
+
+    private static void awaitRefusal(Api api, String command, Map<String, ?> body, int status) {
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            ApiResponse refusal = api.post("/cluster/" + command, body);
+                            assertThat(refusal.error()).contains("db/narrow", "accept_data_loss");
+                            assertThat(refusal.status()).isEqualTo(status);
+                        });
+    }
+
+    private void stopNode(int node) {
+        Objects.requireNonNull(nodes.remove(node)).close();
+    }
+
     private static ApiResponse restoreGroup(Api api, String group) throws IOException {
         return api.post("/cluster/restore-group", Map.of("group", group));
     }
@@ -119,6 +177,10 @@ class ClusterRestoreIT {
     }
 
     private Server startCoordinator(String generation, Map<String, ?> properties) {
+        return startCoordinator(generation, properties, 1);
+    }
+
+    private Server startCoordinator(String generation, Map<String, ?> properties, int owner) {
         List<Map<String, ?>> groups =
                 List.of(
                         Map.of("name", "sg0", "primary", uri(0)),
@@ -136,7 +198,7 @@ class ClusterRestoreIT {
                         "coordinator",
                         uri(3),
                         Duration.ofSeconds(60),
-                        List.of(NodeAddress.parse(uri(1))),
+                        List.of(NodeAddress.parse(uri(owner))),
                         Server.TIMEOUT);
         return Server.coordinator(
                 settings,
