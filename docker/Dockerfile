@@ -42,6 +42,7 @@ FROM ${BASE_IMAGE} AS service
 RUN command -v wget >/dev/null || { apt-get update && apt-get install -y --no-install-recommends wget && rm -rf /var/lib/apt/lists/* /var/cache/apt/*; }
 ARG SERVICE
 WORKDIR /app
+COPY LICENSE tools/release/src/dist/licenses/ licenses/
 # Layers that change least come first. A rebuild then replaces only the service's classes and the CDS archive.
 COPY --from=layers /work/layers/dependencies/ ./
 COPY --from=layers /work/layers/spring-boot-loader/ ./

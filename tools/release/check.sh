@@ -102,6 +102,18 @@ print(f"{len(shipped)} libraries, of which the SBOM omits: {missing}")
 sys.exit(not shipped or bool(missing))' "$1"
 }
 
+check_notices() { # HOME: the notices must name every library that is not under the Apache License
+  python3 -c '
+import json, pathlib, re, sys
+home = pathlib.Path(sys.argv[1])
+named = set(re.split(r"[\s,]+", (home / "licenses/NOTICE.txt").read_text()))
+missing = sorted(component["name"] for component in json.loads((home / "sbom.cdx.json").read_text())["components"]
+                 if {each.get("license", {}).get("id") for each in component.get("licenses", [])} != {"Apache-2.0"}
+                 and component["name"] not in named)
+print(f"libraries that licenses/NOTICE.txt omits: {missing}")
+sys.exit(bool(missing))' "$1"
+}
+
 check_units() { # HOME
   command -v systemd-analyze >/dev/null || { echo 'systemd-analyze is not installed: the units are not checked'; return; }
   local unit problems
@@ -133,10 +145,11 @@ check_archive() {
   cd "$work"
 
   announce contents
-  for file in LICENSE README.md bin/jvm.options docs/operations/machines.md samples/debian-packages/README.md config/cluster.json; do
+  for file in LICENSE licenses/NOTICE.txt README.md bin/jvm.options docs/operations/machines.md samples/debian-packages/README.md config/cluster.json; do
     [ -s "$home/$file" ] || fail "the archive lacks $file"
   done
   check_sbom "$home"
+  check_notices "$home"
   check_units "$home"
   create_runtime "$work/jre"
   export JAVA_HOME=$work/jre
