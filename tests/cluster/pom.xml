@@ -156,7 +156,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun,GrowthUpgradeRun</test>
+        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun,GrowthUpgradeRun,AllFeaturesUpgradeRun</test>
       </properties>
     </profile>
     <!-- mvn -Pcosts verify -->

@@ -51,7 +51,7 @@ public final class Webhook implements AutoCloseable {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    List<JsonNode> find(String state, String name) {
+    public List<JsonNode> find(String state, String name) {
         return alerts.stream()
                 .filter(
                         alert ->

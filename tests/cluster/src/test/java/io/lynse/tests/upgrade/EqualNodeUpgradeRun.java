@@ -1,7 +1,6 @@
 package io.lynse.tests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.LynseProcess;
@@ -14,21 +13,16 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Upgrades three equal nodes of release 0.2.0 under load, as {@code docs/operations/upgrade.md}
  * describes. Run it with {@code .ci/full upgrade}.
  */
 class EqualNodeUpgradeRun {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int NODES = 3;
 
     private final Path previous =
@@ -75,7 +69,7 @@ class EqualNodeUpgradeRun {
             restart(0, current, load);
             // Each restart hands roles to the others, so the upgraded node leads some groups.
             restart(1, current, load);
-            awaitBlocksInStore();
+            RemoteBlocks.awaitMore(cluster, store);
             rowsInBackup = rows.count();
             eventsInBackup = Math.min(raw.count(), bulk.count());
             backUp("mixed");
@@ -84,7 +78,7 @@ class EqualNodeUpgradeRun {
             backUp("rolled-back");
             restart(0, current, load);
             restart(2, current, load);
-            awaitBlocksInStore();
+            RemoteBlocks.awaitMore(cluster, store);
             backUp("upgraded");
             load.awaitProgress();
             System.out.printf("rolling upgrade of equal nodes: %d requests%n", load.requests());
@@ -116,34 +110,6 @@ class EqualNodeUpgradeRun {
 
     private void awaitHealthy() {
         for (Node node : cluster.nodes()) EqualCluster.awaitHealthy(node, NODES);
-    }
-
-    /** Waits until the store has new blocks, and the nodes have deleted their older segments. */
-    private void awaitBlocksInStore() {
-        List<Path> stored = files(store, "/blocks/");
-        List<Path> local = files(cluster.directory().resolve("data"), ".seg");
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(
-                        () -> {
-                            assertThat(files(store, "/blocks/"))
-                                    .anyMatch(block -> !stored.contains(block));
-                            assertThat(local).noneMatch(Files::exists);
-                        });
-    }
-
-    private static List<Path> files(Path directory, String partOfPath) {
-        return await().atMost(TIMEOUT)
-                .ignoreException(UncheckedIOException.class) // a file vanished during the walk
-                .until(
-                        () -> {
-                            try (Stream<Path> paths = Files.walk(directory)) {
-                                return paths.filter(path -> path.toString().contains(partOfPath))
-                                        .filter(path -> !path.toString().contains("segment-cache"))
-                                        .toList();
-                            }
-                        },
-                        Objects::nonNull);
     }
 
     /** Creates a backup through the first node, and verifies it through the last. */

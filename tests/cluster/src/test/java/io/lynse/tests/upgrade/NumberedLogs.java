@@ -7,10 +7,13 @@ import io.lynse.testkit.http.Api;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,7 +29,8 @@ final class NumberedLogs {
     /** The ingest route, whose name is also the name of the stream. */
     enum Protocol {
         RAW,
-        BULK
+        BULK,
+        LOKI
     }
 
     private final RoundRobin client;
@@ -51,6 +55,7 @@ final class NumberedLogs {
         switch (protocol) {
             case RAW -> sendRaw(first, first + count);
             case BULK -> assertThat(sendBulk(first, first + count)).containsOnly(201);
+            case LOKI -> push(first, first + count);
         }
         acknowledged = first + count;
     }
@@ -74,6 +79,40 @@ final class NumberedLogs {
         JsonNode results = send("/" + protocol + "/_bulk", headers, items).path("items");
         assertThat(results).hasSize(to - from);
         return results.valueStream().map(item -> item.at("/index/status").asInt()).toList();
+    }
+
+    /** Pushes entries through Loki's API, with one label set for each host. */
+    void push(int from, int to) throws IOException {
+        var streams = new ArrayList<Map<String, Object>>();
+        for (int first = from; first < Math.min(to, from + hosts); first++) {
+            List<List<String>> values =
+                    IntStream.iterate(first, n -> n < to, n -> n + hosts)
+                            .mapToObj(n -> List.of(nanos(n), line(n)))
+                            .toList();
+            var labels = Map.of("job", "shop", "host", "web-" + first % hosts);
+            streams.add(Map.of("stream", labels, "values", values));
+        }
+        var headers = Map.of("Content-Type", "application/json", "X-Index", protocol.name());
+        byte[] body = Api.JSON.writeValueAsBytes(Map.of("streams", streams));
+        client.send("POST", "/loki/api/v1/push", headers, body, 204);
+    }
+
+    /** Verifies a metric query and a line filter in LogQL over the acknowledged pushes. */
+    void queryLogQl() throws IOException {
+        int end = acknowledged;
+        String total = "sum(count_over_time({job=\"shop\"}[1h]))";
+        assertThat(logQl("query", total, "time=" + nanos(end - 1)).at("/0/value/1").asString())
+                .as(total)
+                .isEqualTo(Integer.toString(end));
+
+        int n = ThreadLocalRandom.current().nextInt(end);
+        String oneLine = "{job=\"shop\", host=\"web-%d\"} |= `\"n\":%d,`".formatted(n % hosts, n);
+        JsonNode streams =
+                logQl("query_range", oneLine, "start=" + nanos(0) + "&end=" + nanos(end));
+        assertThat(streams.valueStream().flatMap(stream -> stream.path("values").valueStream()))
+                .as(oneLine)
+                .map(entry -> List.of(entry.path(0).asString(), entry.path(1).asString()))
+                .containsExactly(List.of(nanos(n), line(n)));
     }
 
     /** Verifies a filter, an aggregation and a page over the acknowledged events. */
@@ -143,6 +182,13 @@ final class NumberedLogs {
         return send("/api/v1/query", Map.of(), Api.JSON.writeValueAsString(body)).path("data");
     }
 
+    private JsonNode logQl(String route, String query, String range) throws IOException {
+        String path =
+                "/loki/api/v1/%s?%s&query=%s"
+                        .formatted(route, range, URLEncoder.encode(query, StandardCharsets.UTF_8));
+        return client.send("GET", path, Map.of(), new byte[0], 200).json().at("/data/result");
+    }
+
     private JsonNode send(String path, Map<String, String> headers, String body)
             throws IOException {
         return client.send(path, headers, body.getBytes(StandardCharsets.UTF_8)).json();
@@ -150,6 +196,10 @@ final class NumberedLogs {
 
     private static Instant time(int n) {
         return START.plusMillis(n);
+    }
+
+    private static String nanos(int n) {
+        return Long.toString(time(n).toEpochMilli() * 1_000_000);
     }
 
     private String line(int n) {

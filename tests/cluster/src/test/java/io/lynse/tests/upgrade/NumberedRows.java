@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  */
 final class NumberedRows {
     private static final String DATABASE = "shop";
-    private static final int DIMENSION = 16;
+    static final int DIMENSION = 16;
     private static final int HITS = 5;
 
     /** Rows whose id is a multiple of this share one vector, which graphs store differently. */
@@ -137,7 +137,7 @@ final class NumberedRows {
         }
     }
 
-    private static List<Integer> vector(int id) {
+    static List<Integer> vector(int id) {
         long seed = id % DUPLICATE_EVERY == 0 ? 0 : id;
         return new Random(seed * 0x9E3779B97F4A7C15L).ints(DIMENSION, -100, 100).boxed().toList();
     }

@@ -1,5 +1,6 @@
 package io.lynse.tests.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
@@ -15,6 +16,9 @@ import java.util.Map;
 
 /** A client-side load balancer that never retries a request. Thread-safe. */
 final class RoundRobin {
+    private static final Map<String, String> JSON_HEADERS =
+            Map.of("Content-Type", "application/json");
+
     private final List<Api> servers;
     private final List<Api> inFlight = new ArrayList<>();
     private int next;
@@ -25,15 +29,30 @@ final class RoundRobin {
 
     /** Sends a request that must succeed to the next server. */
     JsonNode call(String path, Map<String, ?> body) throws IOException {
-        var headers = Map.of("Content-Type", "application/json");
-        return send(path, headers, Api.JSON.writeValueAsBytes(body)).params();
+        return sendJson("POST", path, body).path("params");
     }
 
     /** Posts any body to the next server. The request must succeed. */
     ApiResponse send(String path, Map<String, String> headers, byte[] body) throws IOException {
+        return send("POST", path, headers, body, 200);
+    }
+
+    /** Sends JSON to the next server, and returns the response's JSON. The request must succeed. */
+    JsonNode sendJson(String method, String path, Map<String, ?> body) throws IOException {
+        return send(method, path, JSON_HEADERS, Api.JSON.writeValueAsBytes(body), 200).json();
+    }
+
+    /** Sends any request to the next server, which must respond with the given status. */
+    ApiResponse send(
+            String method, String path, Map<String, String> headers, byte[] body, int status)
+            throws IOException {
         Api server = acquire();
         try {
-            return server.send("POST", path, headers, body).orFail(server.base() + path);
+            ApiResponse response = server.send(method, path, headers, body);
+            assertThat(response.status())
+                    .as(() -> server.base() + path + " returned " + response)
+                    .isEqualTo(status);
+            return response;
         } finally {
             release(server);
         }

@@ -1,0 +1,220 @@
+package io.lynse.tests.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.model.FormatLevel;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.EqualCluster;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+import io.lynse.tests.alerts.Webhook;
+import io.lynse.tests.upgrade.NumberedLogs.Protocol;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Upgrades three equal nodes of release 0.3.0 under load. The cluster has exact and HNSW
+ * collections, a Qdrant collection, native and pushed logs, an alert rule, and blocks that are only
+ * in the object store. Run it with {@code .ci/full upgrade}.
+ */
+class AllFeaturesUpgradeRun {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int NODES = 3;
+
+    /** A shard builds no graph for fewer than 2,048 rows. */
+    private static final int GRAPH_ROWS = 4_600;
+
+    private static final int GRAPH_SHARDS = 2;
+
+    private final Path previous =
+            Path.of(
+                    Objects.requireNonNull(
+                            System.getProperty("lynse.release-0.3.0"),
+                            "lynse.release-0.3.0 is not set; run .ci/full upgrade"));
+    private final Path current = Repository.root();
+    private final Webhook webhook = new Webhook();
+    private final EqualCluster cluster =
+            new EqualCluster(
+                    "upgrade-all-features",
+                    NODES,
+                    3,
+                    "--storage-flush-threshold=8kb",
+                    "--storage-upload-interval=5s",
+                    "--alerts-webhook-url=http://" + webhook.address());
+    private final Path store = cluster.directory().resolve("store");
+    private final List<Integer> qdrantPorts = FreePorts.find(NODES);
+    private final RoundRobin balancer =
+            new RoundRobin(cluster.nodes().stream().map(Node::api).toList());
+    private final RoundRobin qdrantBalancer =
+            new RoundRobin(qdrantPorts.stream().map(Api::at).toList());
+    private final NumberedRows flat = new NumberedRows(balancer, "flat", "FLAT-L2");
+    private final NumberedRows graph = new NumberedRows(balancer, "graph", "HNSW-L2");
+    private final NumberedPoints points = new NumberedPoints(qdrantBalancer);
+    private final NumberedLogs raw = new NumberedLogs(balancer, Protocol.RAW);
+    private final NumberedLogs pushed = new NumberedLogs(balancer, Protocol.LOKI);
+    private final NumberedAlerts alerts = new NumberedAlerts(balancer, webhook);
+
+    AllFeaturesUpgradeRun() throws IOException {}
+
+    @AfterEach
+    void stopNodes() {
+        cluster.close();
+        webhook.close();
+    }
+
+    @Test
+    void noRequestFailsAndAllDataOpensAfterARestart() throws IOException {
+        startPreviousRelease();
+        createData();
+
+        try (ContinuousLoad load = startLoad()) {
+            alerts.fireNext();
+            RemoteBlocks.awaitMore(cluster, store);
+            restart(0, current, load);
+            restart(1, current, load);
+            RemoteBlocks.awaitMore(cluster, store);
+            // While one node is outdated, no feature may write a format that prevents a rollback.
+            restart(0, previous, load);
+            restart(0, current, load);
+            assertThat(formatLevel()).isLessThan(FormatLevel.SCORERS);
+
+            restart(2, current, load);
+            // The pushes raise the level without an operator's command.
+            await().atMost(TIMEOUT).until(() -> formatLevel() >= FormatLevel.RESHARDING);
+            load.awaitProgress();
+            RemoteBlocks.awaitMore(cluster, store);
+            System.out.printf("upgrade with all features: %d requests%n", load.requests());
+        }
+        alerts.assertNoEvaluationFailed();
+        pushed.ingest(10);
+        verifyAll();
+
+        for (Node node : cluster.nodes()) node.kill();
+        cluster.start();
+        awaitHealthy();
+        alerts.fireNext();
+        verifyAll();
+        awaitGraphs();
+
+        // The replicas that take over must have everything too.
+        stop(0);
+        verifyAll();
+        alerts.verifyAndResolve();
+    }
+
+    private void startPreviousRelease() throws IOException {
+        cluster.withStore(Map.of("LYNSE_STORAGE_OBJECT_STORE_DIR", store.toString()));
+        for (int i = 0; i < NODES; i++) {
+            var port = Map.of("LYNSE_QDRANT_HTTP_PORT", qdrantPorts.get(i).toString());
+            cluster.withEnvironment(i, port).startFrom(previous);
+        }
+        cluster.nodes().forEach(Node::awaitReady);
+        awaitHealthy();
+    }
+
+    private void createData() throws IOException {
+        Api api = cluster.node(0).api();
+        flat.create(api, 200);
+        api.callWithRetry(
+                "/required_collection",
+                graph.request(Map.of("dim", NumberedRows.DIMENSION, "shards", GRAPH_SHARDS)));
+        graph.create(api, GRAPH_ROWS);
+        points.create(200);
+        raw.ingest(500);
+        pushed.ingest(500);
+        alerts.createRule();
+        awaitGraphs();
+    }
+
+    private ContinuousLoad startLoad() {
+        return new ContinuousLoad(
+                List.of(
+                        () -> {
+                            flat.add(4);
+                            graph.add(4);
+                            points.add(4);
+                        },
+                        () -> {
+                            flat.search();
+                            graph.read();
+                            graph.search();
+                            points.read();
+                        },
+                        () -> raw.ingest(4),
+                        () -> pushed.ingest(4),
+                        () -> {
+                            raw.query();
+                            pushed.query();
+                            pushed.queryLogQl();
+                        }));
+    }
+
+    private void verifyAll() throws IOException {
+        // Each node must recognize a repeated request. Release 0.3.0 recorded the raw one's key.
+        for (int node = 0; node < NODES; node++) raw.sendRaw(0, 500);
+        for (int node = 0; node < NODES; node++) pushed.push(pushed.count() - 10, pushed.count());
+        flat.verifyAll();
+        graph.verifyAll();
+        points.verifyAll();
+        raw.verifyAll();
+        pushed.verifyAll();
+        pushed.queryLogQl();
+    }
+
+    /** Waits until each node has the first rows in graphs. A scan would find the rows too. */
+    private void awaitGraphs() {
+        for (Node node : cluster.nodes()) {
+            await(node.name() + " has its graphs")
+                    .atMost(TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> linkedRows(node), rows -> rows >= GRAPH_ROWS);
+        }
+    }
+
+    private static double linkedRows(Node node) throws IOException {
+        return node.api()
+                .get("/metrics")
+                .orFail("/metrics")
+                .text()
+                .lines()
+                .filter(line -> line.matches("lynse_index_linked_rows\\{.*collection=\"graph\".*"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
+    private int formatLevel() throws IOException {
+        return cluster.node(0).api().clusterInfo().required("format_level").asInt();
+    }
+
+    private void restart(int index, Path release, ContinuousLoad load) throws IOException {
+        Node node = cluster.node(index);
+        System.out.printf("restarting %s from %s%n", node.name(), release);
+        stop(index);
+        node.startFrom(release).awaitReady();
+        awaitHealthy();
+        balancer.add(node.api());
+        qdrantBalancer.add(Api.at(qdrantPorts.get(index)));
+        alerts.fireNext();
+        load.awaitProgress();
+    }
+
+    private void stop(int index) {
+        balancer.remove(cluster.node(index).api());
+        qdrantBalancer.remove(Api.at(qdrantPorts.get(index)));
+        cluster.node(index).stop();
+    }
+
+    private void awaitHealthy() {
+        for (Node node : cluster.nodes()) EqualCluster.awaitHealthy(node, NODES);
+    }
+}

@@ -1,0 +1,56 @@
+package io.lynse.tests.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.EqualCluster;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Observes the log blocks of a cluster whose object store is a directory. */
+final class RemoteBlocks {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private RemoteBlocks() {}
+
+    /**
+     * Waits until the store has new blocks, and the nodes have deleted their older segments. Each
+     * stream must receive enough events to seal its open blocks.
+     */
+    static void awaitMore(EqualCluster cluster, Path store) {
+        Predicate<String> isBlock = path -> path.contains("/blocks/");
+        List<Path> stored = files(store, isBlock);
+        List<Path> local =
+                files(
+                        cluster.directory().resolve("data"),
+                        path -> path.endsWith(".seg") && !path.contains("segment-cache"));
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(
+                        () -> {
+                            assertThat(files(store, isBlock))
+                                    .anyMatch(block -> !stored.contains(block));
+                            assertThat(local).noneMatch(Files::exists);
+                        });
+    }
+
+    private static List<Path> files(Path directory, Predicate<String> selected) {
+        return await().atMost(TIMEOUT)
+                .ignoreException(UncheckedIOException.class) // a file vanished during the walk
+                .until(
+                        () -> {
+                            try (Stream<Path> paths = Files.walk(directory)) {
+                                return paths.filter(path -> selected.test(path.toString()))
+                                        .toList();
+                            }
+                        },
+                        Objects::nonNull);
+    }
+}
