@@ -96,6 +96,7 @@ final class CollectionReader {
                 (info, view) -> {
                     float[][] one = {query.vector()};
                     validateQuery(one[0], view.dimension());
+                    collections.get(id).awaitGraphs(deadline);
                     var plan =
                             new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
                     reserveMemory(plan, memory);
@@ -230,6 +231,7 @@ final class CollectionReader {
         return views.withView(
                 id,
                 (info, view) -> {
+                    collections.get(id).awaitGraphs(deadline);
                     var batch =
                             new BatchPlan(
                                     queries.count(), Math.min(options.k(), view.counts().live()));

@@ -11,6 +11,7 @@ import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
+import io.lynse.engine.warmup.ReadLoad;
 import io.lynse.memory.MemoryUse;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
@@ -48,6 +49,7 @@ public final class EngineResources implements AutoCloseable {
     final FilterCache filters;
     final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
     final GraphBuilds graphBuilds;
+    final ReadLoad readLoad;
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
 
@@ -95,6 +97,7 @@ public final class EngineResources implements AutoCloseable {
         graphBuilds =
                 GraphBuilds.ofThisProcess(
                         memory.graphBytes(), memory.graphBuildBytes(), settings.kernels());
+        readLoad = new ReadLoad(searchPool.cores(), graphBuilds::isLoadingGraphs, System::nanoTime);
         kernels = kernels(settings);
         approximateIndexes = new ApproximateIndexes(codeIndexes, kernels, graphBuilds);
         searcher = new Searcher(searchPool, kernels, quantizedVectors);

@@ -97,6 +97,7 @@ final class VectorDataset implements Dataset {
                                         .toList(),
                         id -> collections.getForRead(id).view(),
                         resources.segmentIndexes,
+                        resources.readLoad::isHigh,
                         resources.fieldIndexChecks.newGroup());
         codeIndexer =
                 new CodeIndexer(
@@ -124,14 +125,14 @@ final class VectorDataset implements Dataset {
         flushes.pauseWhile(host.diskExhausted());
         indexing.onCheckpointRequest(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
-        collections.verify(verifications);
+        collections.verify(verifications, resources.readLoad::isHigh);
         fieldIndexer.start();
         codeIndexer.start();
         if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
                     new StartupWarmUp(
                             warmUpDirectory,
-                            IdleCpuDetector.ofThisMachine(),
+                            IdleCpuDetector.ofThisMachine(resources.readLoad::isHigh),
                             host.hasNewEntries(),
                             resources.quantizedVectors::startWarmUp);
             warmUp = started;
@@ -178,7 +179,7 @@ final class VectorDataset implements Dataset {
         } catch (RuntimeException | Error failed) {
             collections.onReplayFailed(failed);
         }
-        collections.verify(verifications);
+        collections.verify(verifications, resources.readLoad::isHigh);
         collections.all().forEach(Collection::resumeIndex);
     }
 

@@ -10,6 +10,7 @@ import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.warmup.ReadLoad;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -36,6 +37,7 @@ final class ViewRunner {
     private final OpenCollections collections;
     private final ComputePool pool;
     private final FilterCache filters;
+    private final ReadLoad readLoad;
 
     ViewRunner(
             Supplier<CatalogImage> catalog,
@@ -45,6 +47,7 @@ final class ViewRunner {
         this.collections = collections;
         this.pool = resources.searchPool;
         this.filters = resources.filters;
+        this.readLoad = resources.readLoad;
     }
 
     FilteredRows scope(
@@ -128,6 +131,7 @@ final class ViewRunner {
     <T> T withView(CollectionInfo info, ViewFunction<T> function) {
         Collection collection = collections.getForRead(info.id());
         ReadView view = collection.view();
+        long startNanos = System.nanoTime();
         try {
             return function.apply(info, view);
         } catch (UncheckedIOException failed) {
@@ -135,6 +139,7 @@ final class ViewRunner {
                     ? collection.reportCorruption(corruption)
                     : failed;
         } finally {
+            readLoad.record(System.nanoTime() - startNanos);
             release(view);
         }
     }

@@ -16,6 +16,7 @@ import io.lynse.files.Closeables;
 import io.lynse.files.FileTrees;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
@@ -34,10 +35,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -55,23 +58,29 @@ import java.util.function.BooleanSupplier;
  */
 public final class Collection implements AutoCloseable {
 
+    /** The time after opening in which searches wait for the graphs. */
+    public static final Duration GRAPH_WAIT_MAX = Duration.ofSeconds(10);
+
+    private static final Duration GRAPH_POLL_INTERVAL = Duration.ofMillis(10);
+
     private final CollectionState state;
     private final CollectionFiles files;
     private final CommitCycle commits;
     private final CollectionIndex index;
-    private final VerificationState verification;
+    private final Deadline graphWait = Deadline.after(GRAPH_WAIT_MAX);
+    private volatile boolean verified;
 
     private Collection(
             CollectionState state,
             CollectionFiles files,
             CommitCycle commits,
             CollectionIndex index,
-            VerificationState verification) {
+            boolean verified) {
         this.state = state;
         this.files = files;
         this.commits = commits;
         this.index = index;
-        this.verification = verification;
+        this.verified = verified;
     }
 
     /** Creates an empty float32 collection that belongs to no catalog and has no HNSW index. */
@@ -154,7 +163,7 @@ public final class Collection implements AutoCloseable {
                             files,
                             new CommitCycle(state, files, commits),
                             index,
-                            new VerificationState(state, verifyOnOpen));
+                            verifyOnOpen);
             opened.set(collection);
             return collection;
         } catch (IOException | RuntimeException cause) {
@@ -186,15 +195,18 @@ public final class Collection implements AutoCloseable {
      * hashes, but a search may miss a row whose vector is corrupt.
      */
     public boolean isVerifying() {
-        return !verification.isDone();
+        return !verified;
     }
 
     /**
      * Verifies the file checksums if that was deferred at open. This can take a long time.
-     * Corruption makes the collection unavailable.
+     * Corruption makes the collection unavailable. If a file cannot be opened, the verification
+     * stays pending.
      */
-    public void verify() {
-        verification.run();
+    public void verify(ScrubRateLimiter rateLimiter) {
+        if (verified) return;
+        ScrubRateLimiter untilClosed = bytes -> failure() == null && rateLimiter.acquire(bytes);
+        verified = state.scrub(CollectionScrub.ofFiles(untilClosed));
     }
 
     /**
@@ -204,7 +216,7 @@ public final class Collection implements AutoCloseable {
      * @return false if the scrub was cancelled or found corruption
      */
     public boolean scrub(ScrubRateLimiter rateLimiter) {
-        return state.scrub(new CollectionScrub(rateLimiter));
+        return state.scrub(CollectionScrub.ofFilesAndRows(rateLimiter));
     }
 
     /**
@@ -446,6 +458,20 @@ public final class Collection implements AutoCloseable {
 
     public boolean isLoadingGraph() {
         return index.isLoadingGraph();
+    }
+
+    /**
+     * Waits while the graphs of a collection that has just been opened are being loaded. A search
+     * in their files would take the disk and the CPU from the load, and has a lower recall. The
+     * wait leaves half of the remaining time for such a search.
+     */
+    public void awaitGraphs(Deadline deadline) {
+        if (graphWait.passed()) return;
+        Deadline wait = deadline.atMost(Duration.ofNanos(deadline.remainingNanos() / 2));
+        while (isLoadingGraph() && failure() == null && !wait.passed() && !graphWait.passed()) {
+            if (Thread.currentThread().isInterrupted()) return;
+            LockSupport.parkNanos(GRAPH_POLL_INTERVAL.toNanos());
+        }
     }
 
     /** Returns the graph build counts since the collection was opened. */

@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.index.SinglePassInput;
 import io.lynse.engine.memtable.LuceneSegment;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentSet;
@@ -14,6 +15,8 @@ import org.apache.lucene.store.ChecksumIndexInput;
 import org.apache.lucene.store.Directory;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 
 /**
  * Verifies the flushed data of a collection at a limited rate: first each file against its footer
@@ -24,11 +27,22 @@ final class CollectionScrub {
 
     private static final int BYTES_PER_STEP = 1 << 20;
     private static final int ROWS_PER_STEP = 256;
+    private static final String VECTORS_SUFFIX = ".vec";
 
     private final ScrubRateLimiter rateLimiter;
+    private final boolean includesRows;
 
-    CollectionScrub(ScrubRateLimiter rateLimiter) {
+    private CollectionScrub(ScrubRateLimiter rateLimiter, boolean includesRows) {
         this.rateLimiter = rateLimiter;
+        this.includesRows = includesRows;
+    }
+
+    static CollectionScrub ofFilesAndRows(ScrubRateLimiter rateLimiter) {
+        return new CollectionScrub(rateLimiter, true);
+    }
+
+    static CollectionScrub ofFiles(ScrubRateLimiter rateLimiter) {
+        return new CollectionScrub(rateLimiter, false);
     }
 
     /**
@@ -38,12 +52,16 @@ final class CollectionScrub {
      * @throws org.apache.lucene.index.CorruptIndexException if a file or row is corrupt
      */
     boolean run(DirectoryReader reader, int dimension, ElementType elements) throws IOException {
+        var names = new ArrayList<String>();
         for (LeafReaderContext leaf : reader.leaves()) {
-            var segment = (SegmentReader) leaf.reader();
-            for (String name : segment.getSegmentInfo().files()) {
-                if (!verifyFile(segment.directory(), name)) return false;
-            }
+            names.addAll(((SegmentReader) leaf.reader()).getSegmentInfo().files());
         }
+        // The other files are smaller, and searches return their ids and fields without a check.
+        names.sort(Comparator.comparing(name -> name.endsWith(VECTORS_SUFFIX)));
+        for (String name : names) {
+            if (!verifyFile(reader.directory(), name)) return false;
+        }
+        if (!includesRows) return true;
         for (LuceneSegment segment : SegmentSet.of(reader, dimension, elements).segments()) {
             if (!verifyRows(segment, (long) dimension * elements.bytes())) return false;
         }
@@ -51,7 +69,7 @@ final class CollectionScrub {
     }
 
     private boolean verifyFile(Directory directory, String name) throws IOException {
-        try (ChecksumIndexInput file = directory.openChecksumInput(name)) {
+        try (ChecksumIndexInput file = SinglePassInput.open(directory, name)) {
             long end = file.length() - CodecUtil.footerLength();
             for (long offset = 0; offset < end; offset += BYTES_PER_STEP) {
                 long upTo = Math.min(end, offset + BYTES_PER_STEP);

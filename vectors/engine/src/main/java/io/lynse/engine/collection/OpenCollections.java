@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +46,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OpenCollections.class);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+    private static final Duration VERIFICATION_RETRY = Duration.ofMinutes(1);
 
     private record FailedCollection(CollectionUnavailableException cause, Lsn flushedLsn) {}
 
@@ -353,11 +355,24 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                 .toList();
     }
 
-    /** Verifies the checksums of the large collections in the background, one at a time. */
-    public void verify(TaskGroup tasks) {
-        List<Collection> large = open.values().stream().filter(Collection::isVerifying).toList();
-        if (large.isEmpty()) return;
-        tasks.execute(() -> large.forEach(Collection::verify));
+    /**
+     * Verifies the checksums of the large collections in the background, one at a time.
+     *
+     * @param isReadLoadHigh slows the verification down while it returns true
+     */
+    public void verify(TaskGroup tasks, BooleanSupplier isReadLoadHigh) {
+        for (Collection collection : open.values()) {
+            if (collection.isVerifying())
+                tasks.execute(() -> verify(collection, tasks, isReadLoadHigh));
+        }
+    }
+
+    private static void verify(
+            Collection collection, TaskGroup tasks, BooleanSupplier isReadLoadHigh) {
+        collection.verify(new VerificationPacer(isReadLoadHigh));
+        // A file could not be opened, for example at the limit of file descriptors.
+        if (collection.isVerifying() && collection.failure() == null)
+            tasks.schedule(() -> verify(collection, tasks, isReadLoadHigh), VERIFICATION_RETRY);
     }
 
     @Override

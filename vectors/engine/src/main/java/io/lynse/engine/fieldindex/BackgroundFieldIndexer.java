@@ -20,12 +20,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Requests field indexes for the segments of each collection that had no write between two checks.
- * A bulk load therefore does not pay for indexes of segments that will soon be merged.
+ * A bulk load therefore does not pay for indexes of segments that will soon be merged. The requests
+ * also wait while the read load is high: a filter builds the indexes that it needs, and the others
+ * may never be used.
  */
 public final class BackgroundFieldIndexer implements AutoCloseable {
 
@@ -48,6 +51,7 @@ public final class BackgroundFieldIndexer implements AutoCloseable {
     private final Supplier<List<CollectionId>> collections;
     private final Function<CollectionId, ReadView> views;
     private final SegmentIndexCache indexes;
+    private final BooleanSupplier isReadLoadHigh;
     private final TaskGroup tasks;
     private Map<CollectionId, Progress> progress = Map.of(); // Only one check runs at a time.
 
@@ -59,10 +63,12 @@ public final class BackgroundFieldIndexer implements AutoCloseable {
             Supplier<List<CollectionId>> collections,
             Function<CollectionId, ReadView> views,
             SegmentIndexCache indexes,
+            BooleanSupplier isReadLoadHigh,
             TaskGroup tasks) {
         this.collections = collections;
         this.views = views;
         this.indexes = indexes;
+        this.isReadLoadHigh = isReadLoadHigh;
         this.tasks = tasks;
     }
 
@@ -81,11 +87,12 @@ public final class BackgroundFieldIndexer implements AutoCloseable {
 
     /** Checks all collections once. */
     public void check() {
+        boolean hasSpareCpu = !isReadLoadHigh.getAsBoolean();
         var current = new HashMap<CollectionId, Progress>();
         for (CollectionId id : collections.get()) {
             try (ReadView view = views.apply(id)) {
                 Progress previous = progress.get(id);
-                boolean idle = previous != null && previous.lsn.equals(view.lsn());
+                boolean idle = hasSpareCpu && previous != null && previous.lsn.equals(view.lsn());
                 Set<Object> requested = previous == null ? Set.of() : previous.requested;
                 current.put(
                         id, new Progress(view.lsn(), idle ? request(view, requested) : requested));

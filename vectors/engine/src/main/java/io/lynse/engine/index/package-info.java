@@ -1,4 +1,4 @@
-/** Exact definitions of the metrics, and access to stored vectors. */
+/** Exact definitions of the metrics, and access to stored vectors and files. */
 @NullMarked
 package io.lynse.engine.index;
 

@@ -3,6 +3,7 @@ package io.lynse.engine.warmup;
 import com.sun.management.OperatingSystemMXBean;
 
 import java.lang.management.ManagementFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
 /** Detects when at least half of the CPU capacity of the machine or container is idle. */
@@ -12,6 +13,7 @@ public final class IdleCpuDetector {
 
     private final DoubleSupplier machineLoad;
     private final DoubleSupplier processLoad;
+    private final BooleanSupplier isReadLoadHigh;
 
     /**
      * Creates a detector from two load sources.
@@ -19,23 +21,34 @@ public final class IdleCpuDetector {
      * @param machineLoad the CPU load from 0 to 1 since the previous call, or negative if not known
      *     yet
      * @param processLoad the part of that load caused by this process
+     * @param isReadLoadHigh whether this process needs the CPU for reads
      */
-    IdleCpuDetector(DoubleSupplier machineLoad, DoubleSupplier processLoad) {
+    IdleCpuDetector(
+            DoubleSupplier machineLoad,
+            DoubleSupplier processLoad,
+            BooleanSupplier isReadLoadHigh) {
         this.machineLoad = machineLoad;
         this.processLoad = processLoad;
+        this.isReadLoadHigh = isReadLoadHigh;
     }
 
-    public static IdleCpuDetector ofThisMachine() {
+    public static IdleCpuDetector ofThisMachine(BooleanSupplier isReadLoadHigh) {
         OperatingSystemMXBean system =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        return new IdleCpuDetector(system::getCpuLoad, system::getProcessCpuLoad);
+        return new IdleCpuDetector(system::getCpuLoad, system::getProcessCpuLoad, isReadLoadHigh);
     }
 
-    /** Returns whether other processes used at most half of the CPU since the last call. */
+    /**
+     * Returns whether other processes used at most half of the CPU since the last call, and the
+     * read load is low.
+     */
     boolean hasSpareCpu() {
         double machine = machineLoad.getAsDouble();
         double process = processLoad.getAsDouble();
-        return machine >= 0 && process >= 0 && machine - process <= LOAD_MAX;
+        return machine >= 0
+                && process >= 0
+                && machine - process <= LOAD_MAX
+                && !isReadLoadHigh.getAsBoolean();
     }
 
     /**

@@ -1,4 +1,4 @@
-/** JIT warm-up of the write path and the search kernels after a start. */
+/** JIT warm-up after a start, and the detection of spare capacity for background work. */
 @NullMarked
 package io.lynse.engine.warmup;
 

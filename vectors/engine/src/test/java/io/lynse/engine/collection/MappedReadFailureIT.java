@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,11 +53,25 @@ class MappedReadFailureIT {
                 collection.finishCommit();
             }
             try (Collection collection = open(new Lsn(2), flushScheduler, indexScheduler)) {
-                for (Path file : vectorFiles()) Files.write(file, new byte[0]);
-                collection.verify();
+                List<Path> vectorFiles = vectorFiles();
+                collection.verify(
+                        bytes -> {
+                            // Only a vector file is this large, and it is mapped by now.
+                            if (bytes >= 100 * DIMENSION * Float.BYTES)
+                                vectorFiles.forEach(MappedReadFailureIT::truncate);
+                            return true;
+                        });
                 assertThat(collection.failure())
                         .hasMessageContaining("I/O error while reading a memory-mapped");
             }
+        }
+    }
+
+    private static void truncate(Path file) {
+        try {
+            Files.write(file, new byte[0]);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 

@@ -20,13 +20,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 class BackgroundFieldIndexerTest {
 
     @Test
-    void indexesShortFieldsOnceWritesPause(@TempDir Path directory) throws IOException {
+    void indexesShortFieldsOnceWritesAndReadsPause(@TempDir Path directory) throws IOException {
         Fields fields =
                 Fields.of(Map.of("n", 1, "meta", Map.of("source", "a"), "body", "x".repeat(200)));
+        var readLoadHigh = new AtomicBoolean();
         try (var indexes = new SegmentIndexCache(16 << 20);
                 var rows = new ScratchRows(directory);
                 var indexer =
@@ -34,6 +36,7 @@ class BackgroundFieldIndexerTest {
                                 () -> List.of(ScratchRows.ID),
                                 _ -> rows.view(),
                                 indexes,
+                                readLoadHigh::get,
                                 TaskPool.fixed("test", 1).exclusiveGroup())) {
             indexer.check();
             rows.upsert(0, Collections.nCopies(300, fields), 1);
@@ -41,6 +44,11 @@ class BackgroundFieldIndexerTest {
             indexer.check();
             assertThat(indexes.pending() + indexes.bytes()).isZero();
 
+            readLoadHigh.set(true);
+            indexer.check();
+            assertThat(indexes.pending() + indexes.bytes()).isZero();
+
+            readLoadHigh.set(false);
             indexer.check();
             await().pollInterval(Duration.ofMillis(2))
                     .atMost(Duration.ofMinutes(1))

@@ -21,8 +21,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 class StartupWarmUpIT {
 
-    private static final IdleCpuDetector IDLE_CPU = new IdleCpuDetector(() -> 0.4, () -> 0.3);
-    private static final IdleCpuDetector NO_SPARE_CPU = new IdleCpuDetector(() -> 0.9, () -> 0.2);
+    private static final IdleCpuDetector IDLE_CPU =
+            new IdleCpuDetector(() -> 0.4, () -> 0.3, () -> false);
+    private static final IdleCpuDetector NO_SPARE_CPU =
+            new IdleCpuDetector(() -> 0.9, () -> 0.2, () -> false);
 
     @TempDir private Path directory;
 
@@ -95,7 +97,8 @@ class StartupWarmUpIT {
                             samples.countDown();
                             return load.get();
                         },
-                        () -> 0.8);
+                        () -> 0.8,
+                        () -> false);
         var kernels = new CountDownLatch(1);
         try (var warmUp =
                 new StartupWarmUp(
@@ -124,10 +127,10 @@ class StartupWarmUpIT {
 
     @Test
     void spareCpuExcludesOwnLoad() {
-        assertThat(new IdleCpuDetector(() -> 0.3, () -> 0.0).hasSpareCpu()).isTrue();
-        assertThat(new IdleCpuDetector(() -> 1.0, () -> 0.5).hasSpareCpu()).isTrue();
-        assertThat(new IdleCpuDetector(() -> 0.6, () -> 0.0).hasSpareCpu()).isFalse();
-        assertThat(new IdleCpuDetector(() -> -1.0, () -> 0.5).hasSpareCpu())
+        assertThat(new IdleCpuDetector(() -> 0.3, () -> 0.0, () -> false).hasSpareCpu()).isTrue();
+        assertThat(new IdleCpuDetector(() -> 1.0, () -> 0.5, () -> false).hasSpareCpu()).isTrue();
+        assertThat(new IdleCpuDetector(() -> 0.6, () -> 0.0, () -> false).hasSpareCpu()).isFalse();
+        assertThat(new IdleCpuDetector(() -> -1.0, () -> 0.5, () -> false).hasSpareCpu())
                 .as("not known yet")
                 .isFalse();
     }

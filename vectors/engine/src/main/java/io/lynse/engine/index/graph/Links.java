@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * The neighbor lists of an HNSW graph in flat arrays. Nodes are row numbers, and a row need not be
@@ -162,6 +163,16 @@ public final class Links {
         int offset = offset(level, node);
         array[offset] = count;
         System.arraycopy(neighbors, 0, array, offset + 1, count);
+    }
+
+    /**
+     * Replaces the lists of consecutive rows on level 0, which must be off-heap.
+     *
+     * @param lists for each row, the length of its list and then 2m slots
+     */
+    public void setLevelZero(int firstRow, int rows, int[] lists) {
+        MemorySegment level = Objects.requireNonNull(offHeapLevel);
+        MemorySegment.copy(lists, 0, level, INT, levelZeroBytes(firstRow, m), rows * (2 * m + 1));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.SinglePassInput;
 import io.lynse.engine.index.graph.CalibratedCodes;
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.model.index.Metric;
@@ -62,7 +63,7 @@ record GraphCodeFile(
     /** Returns the verified codes, which the caller must close, or null if the file is unusable. */
     @Nullable CalibratedCodes tryRead() {
         CalibratedCodes read = null;
-        try (ChecksumIndexInput in = directory.openChecksumInput(name())) {
+        try (ChecksumIndexInput in = SinglePassInput.open(directory, name())) {
             // Parsing the header would allocate memory according to an unverified length.
             byte[] expected = header();
             var actual = new byte[expected.length];

@@ -29,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Loads stored graphs into memory, within two budgets per process: one off-heap for the codes and
@@ -46,20 +47,18 @@ final class GraphMemory {
 
     private static final int IDLE_SECONDS = 5;
 
+    /** A load alternates between the disk and the CPU, so it does not occupy a whole core. */
+    private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors() + 1);
+
     private final MemoryAccount offHeap;
     private final MemoryAccount heap;
     private final MemoryAccount builds;
     private final boolean allowsCodes;
 
-    /** Its one thread ends when it is idle, so the executor needs no shutdown. */
-    private final Executor loads =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(QUEUE_MAX),
-                    Thread.ofPlatform().daemon().name("lynse-graph-load").factory());
+    private final Executor loads = newExecutor();
+
+    /** The number of loads and warm-ups that are queued or running in the background. */
+    private final AtomicInteger pendingTasks = new AtomicInteger();
 
     private final AtomicBoolean warmUpRequested = new AtomicBoolean();
 
@@ -110,6 +109,25 @@ final class GraphMemory {
         heap = pool.open(MemoryUse.LOADED_GRAPHS, heapBytesMax);
         builds = pool.open(MemoryUse.OFF_HEAP_GRAPH_BUILDS, buildBytesMax);
         allowsCodes = codes && ScanKernels.best() == ScanKernels.SIMD;
+    }
+
+    /** The threads end when they are idle, so the executor needs no shutdown. */
+    private static Executor newExecutor() {
+        var executor =
+                new ThreadPoolExecutor(
+                        THREADS,
+                        THREADS,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(QUEUE_MAX),
+                        Thread.ofPlatform().daemon().name("lynse-graph-load-", 0).factory());
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /** Returns whether any graph is being loaded or warmed up in the background. */
+    boolean isLoading() {
+        return pendingTasks.get() > 0;
     }
 
     /** Returns false if graphs must use the full vectors for every metric. */
@@ -183,10 +201,25 @@ final class GraphMemory {
             refuse(segment, graph, size);
             return;
         }
+        if (!tryExecute(() -> loadRetained(graph))) graph.cancelLoad();
+    }
+
+    /** Returns false if the queue is full. */
+    private boolean tryExecute(Runnable task) {
+        pendingTasks.incrementAndGet();
         try {
-            loads.execute(() -> loadRetained(graph));
+            loads.execute(
+                    () -> {
+                        try {
+                            task.run();
+                        } finally {
+                            pendingTasks.decrementAndGet();
+                        }
+                    });
+            return true;
         } catch (RejectedExecutionException rejected) {
-            graph.cancelLoad();
+            pendingTasks.decrementAndGet();
+            return false;
         }
     }
 
@@ -258,9 +291,13 @@ final class GraphMemory {
         CalibratedCodes stored = file == null ? null : file.tryRead();
         if (stored != null) {
             lease.codes = stored.codes();
-            requestWarmUp(graph);
-            return new LoadedGraph(
-                    links, new GraphVectors(vectors, metric, stored.codes()), stored.beamFactor());
+            var loaded =
+                    new LoadedGraph(
+                            links,
+                            new GraphVectors(vectors, metric, stored.codes()),
+                            stored.beamFactor());
+            requestWarmUp(graph, loaded);
+            return loaded;
         }
         GraphCodes codes =
                 GraphCodes.of(graph.getFloatVectorValues(RowDocument.VECTOR), metric, checkAborted);
@@ -271,21 +308,16 @@ final class GraphMemory {
     }
 
     /** Stored codes skip the calibration, which would have made the JIT compile the search. */
-    private void requestWarmUp(GraphReader graph) {
+    private void requestWarmUp(GraphReader graph, LoadedGraph loaded) {
         if (warmUpRequested.getAndSet(true)) return;
-        try {
-            loads.execute(() -> warmUp(graph));
-        } catch (RejectedExecutionException rejected) {
-            warmUpRequested.set(false);
-        }
+        if (!tryExecute(() -> warmUp(graph, loaded))) warmUpRequested.set(false);
     }
 
-    private static void warmUp(GraphReader graph) {
+    private static void warmUp(GraphReader graph, LoadedGraph loaded) {
         LeafReader segment = graph.latestSegment();
         if (!segment.tryIncRef()) return;
         try (AutoCloseable _ = segment::decRef) {
-            LoadedGraph loaded = graph.loaded();
-            if (loaded != null) loaded.warmUp(() -> abortIfUnused(segment, graph.latestSegment()));
+            loaded.warmUp(() -> abortIfUnused(segment, graph.latestSegment()));
         } catch (Exception | InternalError stopped) {
             log.atDebug().setCause(stopped).log("graph warm-up stopped");
         }

@@ -15,6 +15,7 @@ import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.search.AcceptDocs;
 import org.apache.lucene.search.KnnCollector;
 import org.apache.lucene.store.DataAccessHint;
+import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class GraphReader extends KnnVectorsReader {
 
     private final KnnVectorsReader in;
     private final @Nullable KnnVectorsReader randomAccess;
+    private final IndexInput linkFile;
     private final GraphSpec spec;
     private final AtomicBoolean loadBegun = new AtomicBoolean();
     private volatile @Nullable Duplicates duplicates;
@@ -51,10 +53,16 @@ final class GraphReader extends KnnVectorsReader {
      * @param in a {@link HnswGraphProvider}
      * @param randomAccess a reader of the same files without read-ahead, or null to use the first
      *     reader for searches too
+     * @param linkFile the {@code .vex} file
      */
-    GraphReader(KnnVectorsReader in, @Nullable KnnVectorsReader randomAccess, GraphSpec spec) {
+    GraphReader(
+            KnnVectorsReader in,
+            @Nullable KnnVectorsReader randomAccess,
+            IndexInput linkFile,
+            GraphSpec spec) {
         this.in = in;
         this.randomAccess = randomAccess;
+        this.linkFile = linkFile;
         this.spec = spec;
     }
 
@@ -113,14 +121,10 @@ final class GraphReader extends KnnVectorsReader {
                 .getFloatVectorValues(RowDocument.VECTOR);
     }
 
+    /** Reads the whole graph, with level 0 in the arena, after verifying its file. */
     Links readLinks(Arena arena, IORunnable checkAborted) throws IOException {
         var links = new Links(graph().size(), spec.m(), arena);
-        forEachList(
-                checkAborted,
-                (level, node, neighbors, count) -> {
-                    links.add(node, level);
-                    links.set(level, node, neighbors, count);
-                });
+        duplicates = GraphFileReader.read(linkFile.clone(), graph(), links, checkAborted);
         return links;
     }
 
@@ -214,7 +218,7 @@ final class GraphReader extends KnnVectorsReader {
 
     @Override
     public KnnVectorsReader getMergeInstance() throws IOException {
-        return new GraphReader(in.getMergeInstance(), null, spec);
+        return new GraphReader(in.getMergeInstance(), null, linkFile.clone(), spec);
     }
 
     @Override
@@ -243,7 +247,8 @@ final class GraphReader extends KnnVectorsReader {
         lease = null;
         loaded = null;
         try (held;
-                randomAccess) {
+                randomAccess;
+                linkFile) {
             in.close();
         }
     }

@@ -17,10 +17,12 @@ import org.apache.lucene.codecs.hnsw.FlatVectorsFormat;
 import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;
 import org.apache.lucene.codecs.lucene99.Lucene99FlatVectorsFormat;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsReader;
+import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.store.DataAccessHint;
 import org.apache.lucene.store.IOContext;
+import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.ReadAdvice;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -105,22 +107,33 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
         GraphSpec spec = GraphSpec.of(state.segmentInfo);
         if (spec == null) return withoutGraph().fieldsReader(state);
         KnnVectorsReader reader = openGraph(state, spec);
+        IndexInput linkFile = null;
         try {
-            long dimension = state.fieldInfos.fieldInfo(RowDocument.VECTOR).getVectorDimension();
-            if (state.segmentInfo.maxDoc() * dimension * elements.bytes() < RANDOM_ACCESS_BYTES_MIN)
-                return new GraphReader(reader, null, spec);
-            var random =
-                    new SegmentReadState(
-                            state.directory,
-                            state.segmentInfo,
-                            state.fieldInfos,
-                            IOContext.DEFAULT.withHints(DataAccessHint.RANDOM),
-                            state.segmentSuffix);
-            return new GraphReader(reader, openGraph(random, spec), spec);
+            String name =
+                    IndexFileNames.segmentFileName(
+                            state.segmentInfo.name, state.segmentSuffix, "vex");
+            linkFile = state.directory.openInput(name, IOContext.DEFAULT);
+            return new GraphReader(reader, openForRandomAccess(state, spec), linkFile, spec);
         } catch (IOException | RuntimeException failure) {
-            IOUtils.closeWhileHandlingException(reader);
+            IOUtils.closeWhileHandlingException(reader, linkFile);
             throw failure;
         }
+    }
+
+    /** Returns null if the vectors are small enough to stay in the page cache. */
+    private @Nullable KnnVectorsReader openForRandomAccess(SegmentReadState state, GraphSpec spec)
+            throws IOException {
+        long dimension = state.fieldInfos.fieldInfo(RowDocument.VECTOR).getVectorDimension();
+        if (state.segmentInfo.maxDoc() * dimension * elements.bytes() < RANDOM_ACCESS_BYTES_MIN)
+            return null;
+        var random =
+                new SegmentReadState(
+                        state.directory,
+                        state.segmentInfo,
+                        state.fieldInfos,
+                        IOContext.DEFAULT.withHints(DataAccessHint.RANDOM),
+                        state.segmentSuffix);
+        return openGraph(random, spec);
     }
 
     /** Returns how to map a file. Scans are sequential, so the default is kernel read-ahead. */

@@ -101,6 +101,69 @@ class GraphFilesIT {
     }
 
     @Test
+    void loadDecodesTheSameListsAndDuplicatesAsLucenesReader() throws IOException {
+        float[] repeated = vector();
+        List<float[]> rows =
+                IntStream.range(0, 2 * ROWS)
+                        .mapToObj(
+                                row ->
+                                        row % 10 == 0
+                                                ? repeated
+                                                : row % 17 == 0 ? new float[8] : vector())
+                        .toList();
+        for (Directory stored :
+                List.of(segment(new LuceneWriterFormat(), rows), merged(segment(LYNSE, rows)))) {
+            try (DirectoryReader reader = DirectoryReader.open(stored)) {
+                GraphReader graph = graphReader(reader);
+                Duplicates expected = Duplicates.read(graph.graph());
+                Links links = graph.readLinks(Arena.ofAuto(), () -> {});
+
+                Duplicates actual = graph.duplicates();
+                assertThat(actual.unlinkedRepresentatives())
+                        .isEqualTo(expected.unlinkedRepresentatives());
+                var topLevels = new int[rows.size()];
+                Arrays.fill(topLevels, Links.NONE);
+                graph.forEachList(
+                        () -> {},
+                        (level, node, neighbors, count) -> {
+                            topLevels[node] = level;
+                            assertThat(links.neighbors(level, node))
+                                    .isEqualTo(Arrays.copyOf(neighbors, count));
+                        });
+                for (int row = 0; row < rows.size(); row++) {
+                    assertThat(links.topLevel(row)).isEqualTo(topLevels[row]);
+                    assertThat(actual.isLinked(row)).isEqualTo(expected.isLinked(row));
+                    assertThat(actual.of(row).toArray()).isEqualTo(expected.of(row).toArray());
+                }
+            }
+        }
+    }
+
+    @Test
+    void corruptLinksAreNotLoaded(@TempDir Path path) throws IOException {
+        Directory source = merged(segment(LYNSE, rows()));
+        try (Directory stored = new MMapDirectory(path)) {
+            for (String name : source.listAll())
+                stored.copyFrom(source, name, name, IOContext.DEFAULT);
+            String linkFile =
+                    Arrays.stream(stored.listAll())
+                            .filter(name -> name.endsWith(".vex"))
+                            .findFirst()
+                            .orElseThrow();
+            byte[] content = Files.readAllBytes(path.resolve(linkFile));
+            content[content.length / 2] ^= 1;
+            Files.write(path.resolve(linkFile), content);
+            var memory = memory(Long.MAX_VALUE);
+            try (DirectoryReader reader = DirectoryReader.open(stored)) {
+                LeafReader segment = reader.leaves().getFirst().reader();
+                memory.load(segment, Size.ZERO, () -> {});
+                assertThat(GraphSearch.isLoaded(segment)).isFalse();
+                assertThat(memory.bytes()).isZero();
+            }
+        }
+    }
+
+    @Test
     void loadsGraphOnceAnotherHasFreedTheBudget() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
         Directory stored = segment(new LuceneWriterFormat(), rows);
