@@ -75,6 +75,11 @@ public final class GraphBuilds {
         return memory.bytes();
     }
 
+    /** Returns whether any graph is being loaded in the background. */
+    public boolean isLoadingGraphs() {
+        return memory.isLoading();
+    }
+
     GraphMemory memory() {
         return memory;
     }
