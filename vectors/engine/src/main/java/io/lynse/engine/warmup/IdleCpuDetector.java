@@ -42,7 +42,7 @@ public final class IdleCpuDetector {
      * Returns whether other processes used at most half of the CPU since the last call, and the
      * read load is low.
      */
-    boolean hasSpareCpu() {
+    public boolean hasSpareCpu() {
         double machine = machineLoad.getAsDouble();
         double process = processLoad.getAsDouble();
         return machine >= 0
