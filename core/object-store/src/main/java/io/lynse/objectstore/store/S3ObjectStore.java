@@ -70,6 +70,12 @@ public final class S3ObjectStore implements ObjectStore {
 
     private static final Logger log = LoggerFactory.getLogger(S3ObjectStore.class);
 
+    static {
+        // By default, the JDK keeps 5 idle connections to a host. Most of the parallel range
+        // requests of a query would then need a TLS handshake.
+        System.getProperties().putIfAbsent("http.maxConnections", "32");
+    }
+
     private final S3Bucket settings;
     private final AwsCredentialsProvider credentials;
     private final int pageSize;
@@ -256,6 +262,7 @@ public final class S3ObjectStore implements ObjectStore {
         if (offset > 0 || !lastByte.isEmpty()) request.range("bytes=" + offset + "-" + lastByte);
         try {
             ResponseInputStream<GetObjectResponse> in = client.getObject(request.build());
+            requireStartsAt(key, offset, in);
             long bytes = Objects.requireNonNullElse(in.response().contentLength(), 0L);
             return new ResumingDownload.DownloadBody(in, bytes);
         } catch (S3Exception failed) {
@@ -263,6 +270,18 @@ public final class S3ObjectStore implements ObjectStore {
             // The offset is at or beyond the end of the object.
             return new ResumingDownload.DownloadBody(InputStream.nullInputStream(), 0);
         }
+    }
+
+    /** Another range can consist of valid frames too, so their checksums do not detect this. */
+    private void requireStartsAt(String key, long offset, ResponseInputStream<GetObjectResponse> in) {
+        String range = in.response().contentRange();
+        if (range == null ? offset == 0 : range.startsWith("bytes " + offset + "-")) return;
+        in.abort();
+        throw new ObjectStoreException(
+                StoreFailure.MISCONFIGURED,
+                "Cannot read %s from byte %d: the server returned %s. Use a server and proxies that support range requests."
+                        .formatted(locate(key), offset, range == null ? "the whole object" : range),
+                null);
     }
 
     @Override
