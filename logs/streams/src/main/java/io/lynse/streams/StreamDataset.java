@@ -32,6 +32,7 @@ import io.lynse.streams.flush.SegmentOutput;
 import io.lynse.streams.flush.StreamCounters;
 import io.lynse.streams.flush.StreamFlusher;
 import io.lynse.streams.flush.StreamMerger;
+import io.lynse.streams.remote.RemoteSegment;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.SegmentObject;
 
@@ -136,7 +137,8 @@ public final class StreamDataset implements Dataset, EventSource {
             StreamManifest manifest =
                     catalog.collection() == null ? null : catalog.readManifest(directory, flushed);
             if (manifest != null) commit = StreamCommit.existing(directory, manifest);
-            directory.deleteUnreferenced();
+            directory.deleteUnreferenced(
+ manifest == null ? Set.of() : RemoteSegment.indexFileNames(manifest));
         } catch (IOException unreadable) {
             if (catalog.collection() == null) {
                 throw new StorageOpenException(

@@ -121,12 +121,24 @@ class RemoteSummariesIT {
     }
 
     @Test
+    void theLocalIndexesAnswerWithoutARequest() {
+        appendBlock("app", _ -> "one");
+        List<Object> local = answers(List.of(LogQuery.of(SOURCES)));
+        upload(1);
+
+        assertThat(answers(List.of(LogQuery.of(SOURCES)))).isEqualTo(local);
+        assertThat(store.gets).isEmpty();
+    }
+
+    @Test
     void readsASmallPartOfEachSegmentOnce() {
         appendBlock("app", _ -> "one");
         appendBlock("app", n -> n < 9_000 ? "one" : "file-" + n % 3);
         appendBlock("web", _ -> "two");
         List<Object> local = answers(QUERIES);
         upload(3);
+        TestStreams.waitUntil(() -> node.files(".index").size() == 3);
+        node.resources.cache.evict(Long.MAX_VALUE);
 
         assertThat(answers(QUERIES)).isEqualTo(local);
 

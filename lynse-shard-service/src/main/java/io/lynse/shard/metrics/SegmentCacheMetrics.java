@@ -17,10 +17,13 @@ record SegmentCacheMetrics(StreamServices services) implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         gauge(registry, "bytes", CacheStats::bytes, "disk space used by the segment cache");
         gauge(registry, "limit.bytes", CacheStats::bytesMax, "maximum size of the segment cache");
+        gauge(registry, "index.bytes", CacheStats::indexBytes, "disk space used by local indexes");
+        counter(registry, "index.rebuilds", CacheStats::indexRebuilds, "local indexes rebuilt from the object store");
+        counter(registry, "requests", CacheStats::requests, "requests for segments or their ranges");
         counter(registry, "hits", CacheStats::hits, "chunk reads that found their segment cached");
         counter(registry, "misses", CacheStats::misses, "chunk reads that downloaded a segment");
         counter(registry, "bypasses", CacheStats::bypasses, "chunks read without the cache");
-        counter(registry, "evictions", CacheStats::evictions, "segments evicted to make room");
+        counter(registry, "evictions", CacheStats::evictions, "files evicted to make room");
         counter(registry, "failures", CacheStats::failures, "failed reads of remote segments");
         counter(
                 registry,

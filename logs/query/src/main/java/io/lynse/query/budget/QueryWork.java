@@ -150,6 +150,22 @@ public final class QueryWork {
         if (work != null) work.growTo(work.allocatedBytes + bytes);
     }
 
+    /**
+     * Charges a buffer that outlives a row, such as a downloaded chunk.
+     *
+     * @return releases the bytes; the caller must run it once, before the query ends
+     */
+    public static Runnable reserveBuffer(long bytes) {
+        QueryWork work = current();
+        if (work == null) return () -> {};
+        try {
+            work.budget.reserve(bytes);
+        } catch (QueryException refused) {
+            throw work.failed(refused);
+        }
+        return () -> work.budget.release(bytes);
+    }
+
     /** Returns the argument for a later {@link #releaseTo}. */
     public static long mark() {
         QueryWork work = current();

@@ -14,6 +14,7 @@ import io.lynse.streams.segment.SegmentObject;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 
 /**
@@ -78,7 +79,7 @@ public record EventBlock(
                 rawBytes,
                 listed.sealed(),
                 segments,
-                remoteSegments(listed.objects(), cache),
+                remoteSegments(listed.objects(), listed.lastArrivalMillis(), directory, cache),
                 EventBuffer.EMPTY,
                 listed.deleted());
     }
@@ -140,6 +141,7 @@ public record EventBlock(
     EventBlock withRewritten(
             List<StoredSegment> newSegments,
             List<SegmentObject> objects,
+            StreamDirectory directory,
             SegmentCache cache,
             Lsn upTo) {
         return new EventBlock(
@@ -150,7 +152,7 @@ public record EventBlock(
                 rawBytes,
                 sealed,
                 List.copyOf(newSegments),
-                remoteSegments(objects, cache),
+                remoteSegments(objects, lastArrivalMillis, directory, cache),
                 buffer,
                 deleted.stream().filter(each -> each.lsn().compareTo(upTo) > 0).toList());
     }
@@ -171,7 +173,8 @@ public record EventBlock(
     }
 
     /** Replaces all events by their copy in the object store. */
-    EventBlock withRemote(List<SegmentObject> objects, SegmentCache cache) {
+    EventBlock withRemote(
+            List<SegmentObject> objects, StreamDirectory directory, SegmentCache cache) {
         return new EventBlock(
                 stream,
                 firstSequence,
@@ -180,14 +183,33 @@ public record EventBlock(
                 rawBytes,
                 sealed,
                 List.of(),
-                remoteSegments(objects, cache),
+                remoteSegments(objects, lastArrivalMillis, directory, cache),
                 EventBuffer.EMPTY,
                 List.of());
     }
 
     private static List<RemoteSegment> remoteSegments(
-            List<SegmentObject> objects, SegmentCache cache) {
-        return objects.stream().map(each -> new RemoteSegment(cache, each)).toList();
+            List<SegmentObject> objects,
+            long arrivalMillis,
+            StreamDirectory directory,
+            SegmentCache cache) {
+        return objects.stream()
+                .map(each -> new RemoteSegment(cache, directory, each, arrivalMillis))
+                .toList();
+    }
+
+    /**
+     * Starts to copy the indexes of the remote segments from the local files that were uploaded.
+     * The files of another member usually differ from the objects, and are skipped.
+     */
+    void keepIndexes(List<StoredSegment> local, StreamDirectory directory) {
+        var byDescription = new HashMap<SegmentDescription, StoredSegment>();
+        for (StoredSegment segment : local) byDescription.put(segment.description(), segment);
+        for (RemoteSegment segment : remote) {
+            StoredSegment source = byDescription.get(segment.object().description());
+            if (source != null && source.retain())
+                segment.keepIndex(directory.resolve(source.listed().fileName()), source::release);
+        }
     }
 
     private EventBlock with(List<StoredSegment> newSegments, EventBuffer newBuffer) {

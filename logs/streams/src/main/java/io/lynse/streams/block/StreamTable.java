@@ -51,6 +51,7 @@ public final class StreamTable implements AutoCloseable {
     /** The source of {@link EventSnapshot#version}, which must be unique in the process. */
     private static final AtomicLong VERSIONS = new AtomicLong();
 
+    private final StreamDirectory directory;
     private final SegmentCache cache;
     private final NavigableMap<String, List<EventBlock>> streams = new ConcurrentSkipListMap<>();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
@@ -72,6 +73,7 @@ public final class StreamTable implements AutoCloseable {
      */
     public StreamTable(
             StreamDirectory directory, SegmentCache cache, @Nullable StreamManifest manifest) {
+        this.directory = directory;
         this.cache = cache;
         changed = manifest == null ? Lsn.NONE : manifest.lsn();
         erasure = manifest == null ? Lsn.NONE : manifest.erasureLsn();
@@ -200,7 +202,9 @@ public final class StreamTable implements AutoCloseable {
             requireOpen();
             local = currentIfLocal(block); // a flush or a merge may have changed its segments
             if (local == null) return;
-            replace(local, local.withRemote(objects, cache));
+            EventBlock remote = local.withRemote(objects, directory, cache);
+            remote.keepIndexes(local.segments(), directory);
+            replace(local, remote);
             addBufferedBytes(-local.buffer().heapBytes());
             onEventsChanged(lsn);
         }
@@ -383,7 +387,7 @@ public final class StreamTable implements AutoCloseable {
             replace(
                     current,
                     current.withRewritten(
-                            segments, List.of(), cache, block.deleted().getLast().lsn()));
+                            segments, List.of(), directory, cache, block.deleted().getLast().lsn()));
             version = VERSIONS.incrementAndGet(); // the time range of the stream may have changed
             revision++;
         }
@@ -394,7 +398,7 @@ public final class StreamTable implements AutoCloseable {
     public void replaceRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects, Lsn upTo) {
         synchronized (this) {
             requireOpen();
-            replace(block, block.withRewritten(List.of(), objects, cache, upTo));
+            replace(block, block.withRewritten(List.of(), objects, directory, cache, upTo));
             onEventsChanged(lsn);
         }
         block.remote().forEach(RemoteSegment::onExpired);

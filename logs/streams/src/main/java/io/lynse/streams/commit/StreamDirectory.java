@@ -97,13 +97,17 @@ public final class StreamDirectory implements AutoCloseable {
         AtomicFile.delete(path);
     }
 
-    /** Deletes the files that a crash or a stop left behind. Call before any file is written. */
-    public synchronized void deleteUnreferenced() throws IOException {
+    /**
+     * Deletes the files that a crash or a stop left behind. Call before any file is written.
+     *
+     * @param kept the names of files that get their references later
+     */
+    public synchronized void deleteUnreferenced(Set<String> kept) throws IOException {
         if (!Files.isDirectory(path)) return;
         // The previous process may have stopped between renaming the manifest and this fsync.
         sync();
         for (String name : list()) {
-            if (!references.containsKey(name)) deleteQuietly(name);
+            if (!references.containsKey(name) && !kept.contains(name)) deleteQuietly(name);
         }
     }
 

@@ -1,74 +1,142 @@
 package io.lynse.streams.remote;
 
+import io.lynse.streams.segment.ByteRange;
+import io.lynse.streams.segment.ChunkLayout;
+import io.lynse.streams.segment.ChunkLayout.ChunkPart;
+import io.lynse.streams.segment.ChunkLayout.ColumnName;
 import io.lynse.streams.segment.CorruptSegmentException;
-import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.streams.segment.SegmentIndex.ChunkBytes;
 import io.lynse.streams.segment.SegmentInput;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.io.IOException;
+import java.util.List;
 
-/** A remote chunk whose frames are fetched one by one, with ranged reads. Not thread-safe. */
-final class RangedChunk implements SegmentIndex.ChunkBytes, SegmentInput {
-    /** After this many frames, one read of the whole chunk is cheaper than further round trips. */
-    private static final int FRAMES_MAX = 8;
+/**
+ * A remote chunk whose frames come from the local index, from cached ranges, or from the store. A
+ * local copy that fails its checksum is deleted, and the next source is used. Not thread-safe.
+ */
+final class RangedChunk implements ChunkBytes {
+    // After this many fetches, the rest of the chunk is cheaper than further round trips.
+    private static final int FETCHES_MAX = 1;
+    private static final int PARTIAL_FETCHES_MAX = 8;
 
-    /** Fetches a range of the segment. Blocks. */
-    interface RangeReader {
-        ObjectRange read(long offset, int bytes);
+    private final SegmentReader reader;
+    private final RemoteSegment remote;
+    private final int chunk;
+    private final boolean partly;
+    private final SegmentInput input;
+    private @Nullable IndexFile local;
+    private @Nullable ChunkLayout layout;
+    private @Nullable ChunkBytes whole;
+    private int fetches;
+    private long columnBytes;
+
+    /**
+     * @param partly whether the caller reads only a few frames, so that no download is worthwhile
+     */
+    RangedChunk(SegmentReader reader, int chunk, @Nullable IndexFile local, boolean partly) {
+        this.reader = reader;
+        this.chunk = chunk;
+        this.local = local;
+        this.partly = partly;
+        remote = reader.remote;
+        input = reader.input(this::read);
     }
 
-    private final String name;
-    private final long segmentBytes;
-    private final RangeReader ranges;
-    private final Supplier<ObjectRange> readWhole;
-    private final Function<CorruptSegmentException, RuntimeException> onCorruption;
-    private int frames;
-    private @Nullable ObjectRange whole;
-
-    RangedChunk(
-            String name,
-            long segmentBytes,
-            RangeReader ranges,
-            Supplier<ObjectRange> readWhole,
-            Function<CorruptSegmentException, RuntimeException> onCorruption) {
-        this.name = name;
-        this.segmentBytes = segmentBytes;
-        this.ranges = ranges;
-        this.readWhole = readWhole;
-        this.onCorruption = onCorruption;
+    ChunkLayout layout() {
+        if (layout == null) layout = reader.index.layout(chunk, input);
+        return layout;
     }
 
-    @Override
-    public void read(long position, byte[] into, int length) {
-        if (whole == null && ++frames > FRAMES_MAX) whole = readWhole.get();
-        (whole != null ? whole : ranges.read(position, length)).read(position, into, length);
+    /** Reads one frame, or one page of a filter. */
+    private void read(ByteRange wanted, byte[] into) throws IOException {
+        boolean isDirectory = wanted.equals(reader.index.directory(chunk));
+        int part = isDirectory ? -1 : layout().indexOf(wanted);
+        if ((isDirectory || (part >= 0 && layout().parts().get(part).indexed()))
+                && readFromIndex(part, wanted, into)) return;
+        ColumnName column = part < 0 ? null : layout().parts().get(part).column();
+        // Also after a download, so that the next segment is planned with all columns.
+        if (column != null && !partly) onColumnRead(column, wanted);
+        if (whole == null && readFromRanges(column, wanted, into)) return;
+        ChunkBytes source = whole;
+        if (source == null && partly && fetches <= PARTIAL_FETCHES_MAX) {
+            source = reader.readUncached(wanted);
+            source.release(); // the caller's array replaces this copy at once
+        } else if (source == null) {
+            source = partly ? reader.readUncached(reader.index.range(chunk)) : reader.download(chunk);
+            whole = source;
+        }
+        source.input().read(wanted.offset(), into, wanted.bytes());
     }
 
-    @Override
-    public String name() {
-        return name;
+    /**
+     * @param part -1 for the directory
+     */
+    private boolean readFromIndex(int part, ByteRange wanted, byte[] into) {
+        for (boolean rebuilt = false; local != null; rebuilt = true) {
+            IndexFile file = local;
+            try {
+                if (part < 0) file.readDirectory(chunk, into, wanted.bytes());
+                else file.readPart(chunk, layout(), part, wanted, into);
+                return true;
+            } catch (IOException | CorruptSegmentException failure) {
+                remote.localIndex.discard(file, failure);
+                local = rebuilt || partly ? null : reader.rebuildIndex();
+            }
+        }
+        return false;
     }
 
-    @Override
-    public long length() {
-        return segmentBytes;
+    private void onColumnRead(ColumnName column, ByteRange frame) {
+        reader.onRead(chunk, column);
+        columnBytes += frame.bytes();
+    }
+
+    private boolean readFromRanges(@Nullable ColumnName column, ByteRange wanted, byte[] into) {
+        if (reader.readCached(wanted, into)) return true;
+        if (whole == null) whole = remote.copy.pinIfPresent();
+        if (whole != null) return false;
+        fetches++;
+        boolean started =
+                partly
+                        ? reader.fetch(neededRanges(column, wanted, PARTIAL_FETCHES_MAX))
+                        : local != null
+                                && reader.fetchAhead(
+                                        chunk,
+                                        local,
+                                        neededRanges(column, wanted, FETCHES_MAX));
+        return started && reader.readCached(wanted, into);
+    }
+
+    /** Returns the parts of a column, or those of the whole chunk after too many fetches. */
+    private List<ByteRange> neededRanges(
+            @Nullable ColumnName column, ByteRange wanted, int fetchesMax) {
+        if (column == null) return List.of(wanted);
+        return layout().parts().stream()
+                .filter(part -> local == null || !part.indexed())
+                .filter(part -> fetches > fetchesMax || column.equals(part.column()))
+                .map(ChunkPart::range)
+                .toList();
     }
 
     @Override
     public SegmentInput input() {
-        return this;
+        return input;
     }
 
     @Override
     public RuntimeException onCorruption(CorruptSegmentException corruption) {
-        return onCorruption.apply(corruption);
+        return whole != null
+                ? whole.onCorruption(corruption)
+                : remote.cache.downloads.corrupt(corruption);
     }
 
     @Override
-    public void release() {}
-
-    @Override
-    public void close() {}
+    public void release() {
+        if (whole != null) whole.release();
+        else if (2 * columnBytes > reader.index.range(chunk).bytes())
+            remote.ranges.onConsumed(chunk);
+    }
 }

@@ -5,6 +5,10 @@ import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.ScanWait;
 import io.lynse.query.source.SegmentSummary;
 import io.lynse.query.source.SummarizedSegment;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.segment.ByteRange;
+import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentIndex;
 import io.lynse.streams.segment.SegmentObject;
 
@@ -14,30 +18,63 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /**
- * A segment of a remote block. Its chunk index is read on first use and then stays on the heap, so
- * a query downloads the segment only if it opens one of the chunks. Thread-safe.
+ * A segment of a remote block, and its files in the cache. Its chunk index is read on first use,
+ * and then stays on the heap. Thread-safe.
  */
 public final class RemoteSegment implements SummarizedSegment {
     private static final int PARALLEL_INDEX_READS = 16;
 
-    private final SegmentCache cache;
+    final SegmentCache cache;
+    final LocalIndex localIndex;
+    final CachedRanges ranges;
+    final SegmentCopy copy;
     private final SegmentObject object;
     private @Nullable CompletableFuture<SegmentIndex> index;
-    private volatile boolean expired;
 
-    /** Does no I/O. */
-    public RemoteSegment(SegmentCache cache, SegmentObject object) {
+    /**
+     * Sends no request.
+     *
+     * @param directory holds the segment's local index
+     * @param arrivalMillis the arrival time of the block's newest event
+     */
+    public RemoteSegment(
+            SegmentCache cache,
+            StreamDirectory directory,
+            SegmentObject object,
+            long arrivalMillis) {
         this.cache = cache;
         this.object = object;
+        localIndex = new LocalIndex(cache, directory, object, arrivalMillis);
+        ranges = new CachedRanges(cache, object);
+        copy = new SegmentCopy(cache, object);
+    }
+
+    /** Returns the names of the local indexes that the remote segments of a commit can have. */
+    public static Set<String> indexFileNames(StreamManifest manifest) {
+        return manifest.streams().stream()
+                .flatMap(stream -> stream.blocks().stream())
+                .flatMap(block -> block.objects().stream())
+                .map(IndexFile::nameOf)
+                .collect(Collectors.toSet());
     }
 
     public SegmentObject object() {
         return object;
+    }
+
+    /**
+     * Starts to copy the local index from the file that was uploaded.
+     *
+     * @param onDone runs when the file is no longer needed
+     */
+    public void keepIndex(Path file, Runnable onDone) {
+        localIndex.keep(file, onDone);
     }
 
     /**
@@ -46,17 +83,19 @@ public final class RemoteSegment implements SummarizedSegment {
      * @throws LynseException Unavailable if an index cannot be read
      */
     public static List<EventChunk> chunks(List<RemoteSegment> segments) {
+        var pattern = new ScanPattern();
         var chunks = new ArrayList<EventChunk>();
         var indexes = new ArrayList<CompletableFuture<SegmentIndex>>();
         for (int next = 0; next < segments.size(); next++) {
             while (indexes.size() < Math.min(segments.size(), next + PARALLEL_INDEX_READS))
                 indexes.add(segments.get(indexes.size()).index());
-            RemoteSegment segment = segments.get(next);
-            chunks.addAll(
-                    ScanWait.await(indexes.get(next))
-                            .chunks(segment.new Locator(/* keepsFrames= */ true)));
+            chunks.addAll(segments.get(next).chunks(ScanWait.await(indexes.get(next)), pattern));
         }
         return chunks;
+    }
+
+    private List<EventChunk> chunks(SegmentIndex loaded, ScanPattern pattern) {
+        return loaded.chunks(new SegmentReader(this, loaded, pattern));
     }
 
     @Override
@@ -66,14 +105,25 @@ public final class RemoteSegment implements SummarizedSegment {
 
     @Override
     public Future<Optional<SegmentSummary>> summary() {
-        return cache.summarize(
-                object,
-                () -> ScanWait.await(index()).chunks(new Locator(/* keepsFrames= */ false)));
+        return cache.summaries.get(
+                object, () -> chunks(ScanWait.await(index()), new ScanPattern()));
     }
 
     private synchronized CompletableFuture<SegmentIndex> index() {
-        if (index == null || index.isCompletedExceptionally()) index = cache.readIndex(object);
+        if (index == null || index.isCompletedExceptionally()) index = cache.start(this::readIndex);
         return index;
+    }
+
+    private SegmentIndex readIndex() {
+        SegmentIndex local = localIndex.readSegmentIndex();
+        if (local != null) return local;
+        int bytes = SegmentIndex.tailBytes(object.description());
+        var tail = new ByteRange(object.description().bytes() - bytes, bytes);
+        try {
+            return SegmentIndex.read(cache.downloads.read(object, tail), object.description());
+        } catch (CorruptSegmentException corruption) {
+            throw cache.downloads.corrupt(corruption);
+        }
     }
 
     /**
@@ -82,42 +132,16 @@ public final class RemoteSegment implements SummarizedSegment {
      * @throws LynseException Unavailable if the store fails
      */
     public void copyTo(Path file) {
-        cache.copy(object, file);
+        cache.downloads.copy(object, file);
     }
 
-    /** Removes the segment from the cache. The object stays in the store. */
+    /**
+     * Removes the segment from the cache. A query that started earlier reads from the store, so it
+     * leaves no deleted events on the disk. The object stays in the store.
+     */
     public void onExpired() {
-        expired = true;
-        cache.discard(object);
-    }
-
-    /** Locates the chunks for one query. */
-    private final class Locator implements SegmentIndex.ChunkLocator {
-        private final AtomicBoolean downloaded = new AtomicBoolean();
-        private final boolean keepsFrames;
-
-        Locator(boolean keepsFrames) {
-            this.keepsFrames = keepsFrames;
-        }
-
-        @Override
-        public SegmentIndex.ChunkBytes locate(long offset, int bytes) {
-            try {
-                return cache.locate(object, offset, bytes, downloaded);
-            } finally {
-                // A query that started earlier must not leave deleted events in the cache.
-                if (expired) cache.discard(object);
-            }
-        }
-
-        @Override
-        public SegmentIndex.ChunkBytes locatePartly(long offset, int bytes) {
-            return cache.locatePartly(object, offset, bytes, keepsFrames);
-        }
-
-        @Override
-        public SummarizedSegment segment() {
-            return RemoteSegment.this;
-        }
+        copy.close();
+        ranges.close();
+        localIndex.close();
     }
 }

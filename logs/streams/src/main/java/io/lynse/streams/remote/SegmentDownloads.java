@@ -1,9 +1,14 @@
 package io.lynse.streams.remote;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentObject;
 
@@ -11,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.zip.CRC32;
 
 /**
@@ -31,6 +37,7 @@ final class SegmentDownloads {
                     + " range";
 
     private final @Nullable ObjectStore store;
+    final LongAdder requests = new LongAdder();
     final LongAdder downloadedBytes = new LongAdder();
     final LongAdder failures = new LongAdder();
 
@@ -39,14 +46,33 @@ final class SegmentDownloads {
     }
 
     /** Reads a range. The caller verifies the checksums of the frames in it. */
-    ObjectRange read(SegmentObject object, long offset, int bytes) {
-        try (InputStream in = requireStore(object).get(object.key(), offset, bytes)) {
-            byte[] range = in.readNBytes(bytes);
-            downloadedBytes.add(range.length);
-            if (range.length < bytes) throw corrupt(object, "it is truncated");
-            return new ObjectRange(locate(object), object.description().bytes(), offset, range);
+    ObjectRange read(SegmentObject object, ByteRange range) {
+        var bytes = ByteBuffer.allocate(range.bytes());
+        copy(object, range, bytes::put);
+        return new ObjectRange(
+                locate(object), object.description().bytes(), range.offset(), bytes.array());
+    }
+
+    /** Passes a range to the consumer in pieces. The caller verifies the checksums. */
+    void copy(SegmentObject object, ByteRange range, Consumer<ByteBuffer> out) {
+        try (InputStream in =
+                countRequest(object).get(object.key(), range.offset(), range.bytes())) {
+            transfer(object, in, range.bytes(), out);
         } catch (IOException | ObjectStoreException failure) {
             throw failed(object, failure);
+        }
+    }
+
+    private void transfer(
+            SegmentObject object, InputStream in, long bytes, Consumer<ByteBuffer> out)
+            throws IOException {
+        var buffer = new byte[(int) Math.min(bytes, BUFFER_BYTES)];
+        for (long remaining = bytes; remaining > 0; ) {
+            int count = in.readNBytes(buffer, 0, (int) Math.min(remaining, buffer.length));
+            if (count == 0) throw corrupt(object, "it is truncated");
+            downloadedBytes.add(count);
+            out.accept(ByteBuffer.wrap(buffer, 0, count));
+            remaining -= count;
         }
     }
 
@@ -56,25 +82,24 @@ final class SegmentDownloads {
      * @throws UncheckedIOException if the file cannot be written
      */
     void copy(SegmentObject object, Path file) {
-        try (OutputStream out = Files.newOutputStream(file)) {
+        try (FileChannel out = FileChannel.open(file, CREATE, WRITE, TRUNCATE_EXISTING)) {
             copy(object, out);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
-    private void copy(SegmentObject object, OutputStream out) {
+    private void copy(SegmentObject object, FileChannel out) {
         var crc = new CRC32();
-        var buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = requireStore(object).get(object.key(), 0)) {
-            for (long remaining = object.description().bytes(); remaining > 0; ) {
-                int count = in.readNBytes(buffer, 0, (int) Math.min(remaining, buffer.length));
-                if (count == 0) throw corrupt(object, "it is truncated");
-                downloadedBytes.add(count);
-                crc.update(buffer, 0, count);
-                write(out, buffer, count);
-                remaining -= count;
-            }
+        try (InputStream in = countRequest(object).get(object.key(), 0)) {
+            transfer(
+                    object,
+                    in,
+                    object.description().bytes(),
+                    piece -> {
+                        crc.update(piece.duplicate());
+                        write(out, piece);
+                    });
             if (in.read() >= 0) throw corrupt(object, "it is longer than recorded");
         } catch (IOException | ObjectStoreException failure) {
             throw failed(object, failure);
@@ -84,15 +109,16 @@ final class SegmentDownloads {
     }
 
     /** The exception is unchecked to distinguish a failure of the disk from one of the store. */
-    private static void write(OutputStream out, byte[] buffer, int count) {
+    static void write(FileChannel out, ByteBuffer bytes) {
         try {
-            out.write(buffer, 0, count);
+            while (bytes.hasRemaining()) out.write(bytes);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
-    private ObjectStore requireStore(SegmentObject object) {
+    /** Returns the store for one request. */
+    private ObjectStore countRequest(SegmentObject object) {
         if (store == null) {
             throw unavailable(
                     "the log segment "
@@ -101,6 +127,7 @@ final class SegmentDownloads {
                             + " store that the segment was uploaded to, and restart the node",
                     null);
         }
+        requests.increment();
         return store;
     }
 

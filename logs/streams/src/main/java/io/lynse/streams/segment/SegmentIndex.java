@@ -3,13 +3,20 @@ package io.lynse.streams.segment;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RequiredValue;
 import io.lynse.query.source.SegmentKey;
 import io.lynse.query.source.SummarizedSegment;
+import io.lynse.streams.segment.codec.ByteSink;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** The chunk index of a segment whose bytes are located again for each chunk. Thread-safe. */
 public final class SegmentIndex {
@@ -30,22 +37,34 @@ public final class SegmentIndex {
 
     /** Locates the bytes of the chunks of one segment. It may block. */
     public interface ChunkLocator {
-        ChunkBytes locate(long offset, int bytes);
+        ChunkBytes locate(int chunk);
 
         /** Locates a chunk of which only a few frames will be read. */
-        ChunkBytes locatePartly(long offset, int bytes);
+        ChunkBytes locatePartly(int chunk);
+
+        /** Locates a chunk to probe a field's filter. Returns null if opening it costs no more. */
+        @Nullable ChunkBytes locateFilter(int chunk, String field);
 
         SummarizedSegment segment();
     }
 
     private final SegmentDescription description;
     private final List<ChunkEntry> entries;
+    private final long[] offsets;
+    private final long firstCacheKey;
     private final SegmentKey key;
     private final List<EscapeMarker.Cache> escapes;
 
     private SegmentIndex(SegmentDescription description, List<ChunkEntry> entries) {
         this.description = description;
         this.entries = entries;
+        offsets = new long[entries.size()];
+        long offset = SegmentFormat.HEADER_BYTES;
+        for (int chunk = 0; chunk < offsets.length; chunk++) {
+            offsets[chunk] = offset;
+            offset += entries.get(chunk).bytes();
+        }
+        firstCacheKey = DirectoryCache.newKeys(entries.size());
         key = new SegmentKey(entries.size());
         escapes = entries.stream().map(_ -> new EscapeMarker.Cache()).toList();
     }
@@ -76,32 +95,83 @@ public final class SegmentIndex {
         }
     }
 
+    /** Returns {@link #tailBytes} bytes that end as the segment does, for {@link #read}. */
+    public byte[] encodeTail() {
+        ByteSink encoded = SegmentFormat.indexAndFooter(entries);
+        var tail = new byte[tailBytes(description)];
+        System.arraycopy(encoded.array(), 0, tail, tail.length - encoded.size(), encoded.size());
+        return tail;
+    }
+
+    public int chunkCount() {
+        return offsets.length;
+    }
+
+    public ByteRange range(int chunk) {
+        return new ByteRange(offsets[chunk], entries.get(chunk).bytes());
+    }
+
+    /** Returns the range of a chunk's directory. */
+    public ByteRange directory(int chunk) {
+        int bytes = entries.get(chunk).directoryBytes();
+        return new ByteRange(range(chunk).end() - bytes, bytes);
+    }
+
+    /** Reads the chunk's directory from the input, unless the directory is cached. */
+    public ChunkLayout layout(int chunk, SegmentInput input) {
+        return ChunkLayout.of(
+                DirectoryCache.get(stored(chunk, input, _ -> {}), new FrameReader(input)));
+    }
+
+    /** Returns the markers that a chunk has. This can read all its columns. */
+    public Set<EscapeMarker> findEscapes(int chunk, SegmentInput input) {
+        var found = EnumSet.noneOf(EscapeMarker.class);
+        try (ChunkReader reader = stored(chunk, input, _ -> {}).open()) {
+            for (EscapeMarker marker : EscapeMarker.values())
+                if (reader.has(marker)) found.add(marker);
+        }
+        return found;
+    }
+
+    /** Records a result of {@link #findEscapes}, so that no query searches for the markers. */
+    public void setEscapes(int chunk, Set<EscapeMarker> found) {
+        for (EscapeMarker marker : EscapeMarker.values())
+            escapes.get(chunk).has(marker, found::contains);
+    }
+
+    /** Frees the cached directories of the chunks, which were read from the input. */
+    public void evictDirectories(SegmentInput input) {
+        for (int chunk = 0; chunk < offsets.length; chunk++)
+            DirectoryCache.remove(stored(chunk, input, _ -> {}));
+    }
+
+    private SegmentChunk stored(
+            int chunk, SegmentInput input, Consumer<CorruptSegmentException> onCorruption) {
+        return new SegmentChunk(
+                SegmentFile.open(input, description, onCorruption),
+                offsets[chunk],
+                entries.get(chunk),
+                firstCacheKey + chunk,
+                escapes.get(chunk));
+    }
+
     /** Returns the chunks. Opening one calls the locator. */
     public List<EventChunk> chunks(ChunkLocator locator) {
         var chunks = new ArrayList<EventChunk>(entries.size());
-        long offset = SegmentFormat.HEADER_BYTES;
-        for (ChunkEntry entry : entries) {
-            chunks.add(new LocatedChunk(locator, offset, entry, escapes.get(chunks.size())));
-            offset += entry.bytes();
-        }
+        for (int chunk = 0; chunk < offsets.length; chunk++)
+            chunks.add(new LocatedChunk(locator, chunk));
         return chunks;
     }
 
     final class LocatedChunk implements EventChunk {
         private final ChunkLocator locator;
-        private final long offset;
+        private final int chunk;
         private final ChunkEntry entry;
-        private final EscapeMarker.Cache chunkEscapes;
 
-        LocatedChunk(
-                ChunkLocator locator,
-                long offset,
-                ChunkEntry entry,
-                EscapeMarker.Cache chunkEscapes) {
+        LocatedChunk(ChunkLocator locator, int chunk) {
             this.locator = locator;
-            this.offset = offset;
-            this.entry = entry;
-            this.chunkEscapes = chunkEscapes;
+            this.chunk = chunk;
+            entry = entries.get(chunk);
         }
 
         @Override
@@ -131,12 +201,23 @@ public final class SegmentIndex {
 
         @Override
         public ChunkReader open() {
-            return open(locator.locate(offset, entry.bytes()));
+            return open(locator.locate(chunk));
         }
 
         @Override
         public ChunkReader openPartly() {
-            return open(locator.locatePartly(offset, entry.bytes()));
+            return open(locator.locatePartly(chunk));
+        }
+
+        @Override
+        public boolean lacks(RequiredValue value) {
+            ChunkBytes bytes = locator.locateFilter(chunk, value.field());
+            if (bytes == null) return false;
+            try {
+                return stored(bytes).lacks(value);
+            } finally {
+                bytes.release();
+            }
         }
 
         @Override
@@ -150,7 +231,7 @@ public final class SegmentIndex {
         }
 
         void forEachEvent(ChunkEvents.Visitor visitor) {
-            ChunkBytes bytes = locator.locate(offset, entry.bytes());
+            ChunkBytes bytes = locator.locate(chunk);
             try {
                 ChunkEvents.forEach(stored(bytes), visitor);
             } finally {
@@ -163,14 +244,12 @@ public final class SegmentIndex {
         }
 
         private SegmentChunk stored(ChunkBytes bytes) {
-            SegmentFile file =
-                    SegmentFile.open(
-                            bytes.input(),
-                            description,
-                            corruption -> {
-                                throw bytes.onCorruption(corruption);
-                            });
-            return new SegmentChunk(file, offset, entry, DirectoryCache.NO_KEY, chunkEscapes);
+            return SegmentIndex.this.stored(
+                    chunk,
+                    bytes.input(),
+                    corruption -> {
+                        throw bytes.onCorruption(corruption);
+                    });
         }
     }
 }

@@ -156,8 +156,8 @@ class DiskBudgetE2E {
                                 .map(field -> field.path("total_count").asLong()))
                 .containsExactly(count);
         assertThat(total(api, "lynse_segment_cache_misses_total")).isZero();
-        assertThat(total(api, "lynse_segment_cache_downloaded_bytes_total"))
-                .isBetween(1.0, (double) MIB);
+        assertThat(total(api, "lynse_segment_cache_index_bytes")).isPositive();
+        assertThat(total(api, "lynse_segment_cache_downloaded_bytes_total")).isLessThan(MIB);
     }
 
     private static JsonNode data(Api api, String route) throws IOException {

@@ -1,0 +1,210 @@
+package io.lynse.streams.remote;
+
+import io.lynse.query.budget.QueryWork;
+import io.lynse.query.source.ScanWait;
+import io.lynse.query.source.SummarizedSegment;
+import io.lynse.streams.segment.ByteRange;
+import io.lynse.streams.segment.ChunkLayout;
+import io.lynse.streams.segment.ChunkLayout.ChunkPart;
+import io.lynse.streams.segment.ChunkLayout.ColumnName;
+import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.streams.segment.SegmentIndex.ChunkBytes;
+import io.lynse.streams.segment.SegmentInput;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Decides how one query reads one remote segment. Thread-safe.
+ *
+ * <p>A cached copy of the segment serves all reads. Otherwise, a query with a {@link LocalIndex}
+ * fetches ranges: a lookup for one chunk at a time, and a scan for all chunks in parallel. If a
+ * scan's ranges cost too much, it downloads the segment. Without an index, a lookup rebuilds the
+ * index, and any other query downloads the segment.
+ */
+final class SegmentReader implements SegmentIndex.ChunkLocator {
+    final RemoteSegment remote;
+    final SegmentIndex index;
+    private final SegmentCache cache;
+    private final ScanPattern pattern;
+    private final AtomicBoolean downloaded = new AtomicBoolean();
+    private final BitSet visitedChunks = new BitSet(0);
+    private final BitSet readChunks = new BitSet(0);
+    private long scanCost;
+    private volatile boolean skipsRebuild;
+    private volatile boolean abandoned;
+
+    SegmentReader(RemoteSegment remote, SegmentIndex index, ScanPattern pattern) {
+        this.remote = remote;
+        this.index = index;
+        this.pattern = pattern;
+        cache = remote.cache;
+    }
+
+    @Override
+    public ChunkBytes locate(int chunk) {
+        ChunkBytes copy = remote.copy.pinIfPresent();
+        if (copy != null) return copy;
+        IndexFile local = remote.localIndex.open(index);
+        return local == null ? download(chunk) : visit(chunk, local);
+    }
+
+    @Override
+    public ChunkBytes locatePartly(int chunk) {
+        ChunkBytes copy = remote.copy.pinIfPresent();
+        if (copy != null) return copy;
+        return new RangedChunk(this, chunk, remote.localIndex.open(index), /* partly= */ true);
+    }
+
+    @Override
+    public @Nullable ChunkBytes locateFilter(int chunk, String field) {
+        ChunkBytes copy = remote.copy.pinIfPresent();
+        if (copy != null) return copy;
+        IndexFile local = remote.localIndex.open(index);
+        if (local == null && !skipsRebuild && remote.localIndex.canRebuild()) {
+            // A field with few values rarely rules out a chunk, so the query will be a scan.
+            if (fetchLayout(chunk).isUnfiltered(field)) skipsRebuild = true;
+            local = rebuildIndex();
+        }
+        return local == null ? null : visit(chunk, local);
+    }
+
+    private ChunkLayout fetchLayout(int chunk) {
+        var bytes = new RangedChunk(this, chunk, null, /* partly= */ true);
+        try {
+            return bytes.layout();
+        } catch (CorruptSegmentException corruption) {
+            throw bytes.onCorruption(corruption);
+        } catch (UncheckedIOException failure) {
+            throw SegmentCache.unavailable("failed to read the segment cache: " + failure, failure);
+        } finally {
+            bytes.release();
+        }
+    }
+
+    /** Returns null if the index cannot be rebuilt. A query then does not try again. */
+    @Nullable IndexFile rebuildIndex() {
+        if (skipsRebuild) return null;
+        IndexFile rebuilt = remote.localIndex.rebuild(index, remote.ranges);
+        if (rebuilt == null) skipsRebuild = true;
+        return rebuilt;
+    }
+
+    private synchronized RangedChunk visit(int chunk, IndexFile local) {
+        if (!visitedChunks.get(chunk)) pattern.onChunkVisited();
+        visitedChunks.set(chunk);
+        return new RangedChunk(this, chunk, local, /* partly= */ false);
+    }
+
+    /** Records a read of a column that the index does not have, cached or not. */
+    synchronized void onRead(int chunk, ColumnName column) {
+        if (!readChunks.get(chunk)) pattern.onChunkRead();
+        readChunks.set(chunk);
+        pattern.onColumnRead(column);
+    }
+
+    /**
+     * Starts to fetch ranges of a chunk, or the scanned columns of all chunks.
+     *
+     * @param needed what a lookup fetches
+     * @return false if the caller should {@link #download} instead
+     */
+    synchronized boolean fetchAhead(int chunk, IndexFile local, List<ByteRange> needed) {
+        if (remote.ranges.continuesSequence(chunk)) return false;
+        Set<ColumnName> columns = pattern.scannedColumns();
+        if (columns.isEmpty()) return fetch(needed);
+        List<ByteRange> scanned = new ArrayList<>(needed);
+        try {
+            for (int each = 0; each < index.chunkCount(); each++) {
+                for (ChunkPart part : layout(each, local).parts())
+                    if (!part.indexed() && columns.contains(part.column())) scanned.add(part.range());
+            }
+        } catch (CorruptSegmentException | UncheckedIOException failure) {
+            remote.localIndex.discard(local, failure);
+            return false;
+        }
+        scanCost += RangeRequests.cost(remote.ranges.plan(scanned, RangeRequests.REQUEST_BYTES));
+        return RangeRequests.beatDownload(scanCost, remote.object().description().bytes())
+                && fetch(scanned);
+    }
+
+    private ChunkLayout layout(int chunk, IndexFile local) {
+        return index.layout(
+                chunk, input((range, into) -> local.readDirectory(chunk, into, range.bytes())));
+    }
+
+    SegmentInput input(ForwardingInput.RangeSource source) {
+        return new ForwardingInput(cache.downloads.locate(remote.object()), remote.object(), source);
+    }
+
+    /** Starts to fetch ranges into the cache. Returns false if the cache has no room. */
+    boolean fetch(List<ByteRange> ranges) {
+        return remote.ranges.fetch(ranges, RangeRequests.REQUEST_BYTES, () -> abandoned);
+    }
+
+    /** Reads and verifies a frame or a page. Returns false if no intact copy is cached. */
+    boolean readCached(ByteRange wanted, byte[] into) {
+        try {
+            if (!remote.ranges.read(wanted, into)) return false;
+        } catch (RuntimeException queryEnded) {
+            abandoned = true;
+            throw queryEnded;
+        }
+        if (ChunkLayout.endsWithChecksum(into, 0, wanted.bytes())) return true;
+        remote.ranges.clear();
+        return false;
+    }
+
+    /** Returns the whole segment from the cache, or only the chunk if the segment does not fit. */
+    ChunkBytes download(int chunk) {
+        ChunkBytes copy =
+                remote.copy.pin(
+                        downloaded,
+                        file -> {
+                            remote.ranges.clear();
+                            remote.localIndex.onDownloaded(file, index);
+                        });
+        if (copy != null) return copy;
+        cache.bypasses.increment();
+        return readUncached(index.range(chunk));
+    }
+
+    /** Reads a range to the heap, and charges it to the query until it is released. */
+    ChunkBytes readUncached(ByteRange range) {
+        Runnable releaseMemory = QueryWork.reserveBuffer(range.bytes());
+        try {
+            ObjectRange bytes =
+                    ScanWait.await(cache.start(() -> cache.downloads.read(remote.object(), range)));
+            return new UncachedBytes(bytes, cache.downloads, releaseMemory);
+        } catch (RuntimeException failure) {
+            releaseMemory.run();
+            throw failure;
+        }
+    }
+
+    @Override
+    public SummarizedSegment segment() {
+        return remote;
+    }
+
+    private record UncachedBytes(
+            SegmentInput input, SegmentDownloads downloads, Runnable releaseMemory)
+            implements ChunkBytes {
+        @Override
+        public RuntimeException onCorruption(CorruptSegmentException corruption) {
+            return downloads.corrupt(corruption);
+        }
+
+        @Override
+        public void release() {
+            releaseMemory.run();
+        }
+    }
+}
