@@ -138,7 +138,7 @@ public final class StreamDataset implements Dataset, EventSource {
                     catalog.collection() == null ? null : catalog.readManifest(directory, flushed);
             if (manifest != null) commit = StreamCommit.existing(directory, manifest);
             directory.deleteUnreferenced(
- manifest == null ? Set.of() : RemoteSegment.indexFileNames(manifest));
+                    manifest == null ? Set.of() : RemoteSegment.indexFileNames(manifest));
         } catch (IOException unreadable) {
             if (catalog.collection() == null) {
                 throw new StorageOpenException(

@@ -52,7 +52,8 @@ class RangedAnswersIT {
             return lines;
         }
         try (Stream<Path> files = Files.list(Path.of(logs))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".log")).sorted().toList())
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".log")).sorted().toList())
                 lines.addAll(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
         }
         return lines;
@@ -81,7 +82,10 @@ class RangedAnswersIT {
                             "stats count by level",
                             "stats count, min(_time) by _source",
                             "sort -request | head 2")
-                    .forEach(text -> queries.add(new LogQuery("from main | " + text, from, to, false)));
+                    .forEach(
+                            text ->
+                                    queries.add(
+                                            new LogQuery("from main | " + text, from, to, false)));
         }
         return queries;
     }
@@ -97,8 +101,7 @@ class RangedAnswersIT {
             for (int block = 0; block < BLOCKS; block++)
                 stream.appendBlock(
                         block + 1, lines.subList(block * BLOCK_EVENTS, (block + 1) * BLOCK_EVENTS));
-            TestStreams.waitUntil(
-                    () -> stream.node.summaries().getFirst().bufferedEvents() == 0);
+            TestStreams.waitUntil(() -> stream.node.summaries().getFirst().bufferedEvents() == 0);
             List<List<Map<String, Object>>> local =
                     queries.stream().map(query -> run(stream, query)).toList();
             assertThat(local.get(1)).hasSize(1);

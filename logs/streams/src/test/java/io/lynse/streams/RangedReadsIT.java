@@ -3,12 +3,12 @@ package io.lynse.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.wire.v1.DropStream;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
+import io.lynse.wire.v1.DropStream;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -135,7 +135,8 @@ class RangedReadsIT {
 
     @Test
     void aBareWordIsRuledOutByTheIndexToo() {
-        assertThat(stream.run("search " + lookup(CHUNK).substring("search id=".length()))).hasSize(1);
+        assertThat(stream.run("search " + lookup(CHUNK).substring("search id=".length())))
+                .hasSize(1);
 
         assertThat(stream.stats().downloadedBytes()).isBetween(1L, storedBytes / 50);
     }
@@ -146,7 +147,8 @@ class RangedReadsIT {
 
         assertThat(stream.store.gets).hasSize(CHUNKS);
         assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes / 50);
-        assertSendsNoRequest(() -> assertThat(stream.run("search status=s1 | stats count")).hasSize(1));
+        assertSendsNoRequest(
+                () -> assertThat(stream.run("search status=s1 | stats count")).hasSize(1));
     }
 
     @Test
@@ -183,7 +185,8 @@ class RangedReadsIT {
     void separateQueriesThatReadConsecutiveChunksSwitchToADownload() {
         for (int chunk = 0; chunk < BLOCK_CHUNKS; chunk++) {
             try (EventSnapshot snapshot = stream.node.dataset().snapshot()) {
-                List<EventChunk> chunks = snapshot.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0);
+                List<EventChunk> chunks =
+                        snapshot.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0);
                 try (ChunkReader reader = chunks.get(chunk).open()) {
                     assertThat(reader.raw(1)).isEqualTo(SAMPLES.get(chunk));
                 }
@@ -245,7 +248,8 @@ class RangedReadsIT {
         assertThat(kept).hasSize(BLOCKS / 2);
 
         long newerHalf = EVENTS / 2 * 1_000_000_000L;
-        var query = new LogQuery("from main | search id=" + ABSENT, newerHalf, Long.MAX_VALUE, false);
+        var query =
+                new LogQuery("from main | search id=" + ABSENT, newerHalf, Long.MAX_VALUE, false);
         assertSendsNoRequest(() -> assertThat(stream.run(query, Duration.ofMinutes(5))).isEmpty());
         assertFinds(1);
         assertFinds(CHUNKS - 1);
@@ -287,7 +291,10 @@ class RangedReadsIT {
         assertThat(indexes()).hasSize(1).isNotEqualTo(newest);
 
         stream.node.submit(
-                DropStream.newBuilder().setStream("main").setWriteId(TestStreams.newWriteId()).build());
+                DropStream.newBuilder()
+                        .setStream("main")
+                        .setWriteId(TestStreams.newWriteId())
+                        .build());
 
         assertThat(indexes()).isEmpty();
         TestStreams.waitUntil(() -> stream.stats().bytes() == 0);

@@ -7,7 +7,6 @@ import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.Deadline;
 import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.wire.v1.StreamBatch;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
@@ -15,6 +14,7 @@ import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
+import io.lynse.wire.v1.StreamBatch;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -18,8 +18,16 @@ record SegmentCacheMetrics(StreamServices services) implements MeterBinder {
         gauge(registry, "bytes", CacheStats::bytes, "disk space used by the segment cache");
         gauge(registry, "limit.bytes", CacheStats::bytesMax, "maximum size of the segment cache");
         gauge(registry, "index.bytes", CacheStats::indexBytes, "disk space used by local indexes");
-        counter(registry, "index.rebuilds", CacheStats::indexRebuilds, "local indexes rebuilt from the object store");
-        counter(registry, "requests", CacheStats::requests, "requests for segments or their ranges");
+        counter(
+                registry,
+                "index.rebuilds",
+                CacheStats::indexRebuilds,
+                "local indexes rebuilt from the object store");
+        counter(
+                registry,
+                "requests",
+                CacheStats::requests,
+                "requests for segments or their ranges");
         counter(registry, "hits", CacheStats::hits, "chunk reads that found their segment cached");
         counter(registry, "misses", CacheStats::misses, "chunk reads that downloaded a segment");
         counter(registry, "bypasses", CacheStats::bypasses, "chunks read without the cache");

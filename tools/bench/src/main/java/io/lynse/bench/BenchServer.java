@@ -141,6 +141,17 @@ final class BenchServer implements LogServer, AutoCloseable {
         return JsonMapper.shared().readTree(response).path("data");
     }
 
+    /** Returns the sum of the samples whose name and labels start with the text. */
+    double metric(String prefix) throws IOException {
+        try (InputStream in = open("/metrics").getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(prefix))
+                    .mapToDouble(line -> Double.parseDouble(line.replaceFirst(".* ", "")))
+                    .sum();
+        }
+    }
+
     /** Returns the highest resident set size so far. The result is empty except on Linux. */
     OptionalLong peakResidentBytes() throws IOException {
         Path status = Path.of("/proc/" + process.pid() + "/status");

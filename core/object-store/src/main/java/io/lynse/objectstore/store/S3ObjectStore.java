@@ -273,7 +273,8 @@ public final class S3ObjectStore implements ObjectStore {
     }
 
     /** Another range can consist of valid frames too, so their checksums do not detect this. */
-    private void requireStartsAt(String key, long offset, ResponseInputStream<GetObjectResponse> in) {
+    private void requireStartsAt(
+            String key, long offset, ResponseInputStream<GetObjectResponse> in) {
         String range = in.response().contentRange();
         if (range == null ? offset == 0 : range.startsWith("bytes " + offset + "-")) return;
         in.abort();

@@ -387,7 +387,11 @@ public final class StreamTable implements AutoCloseable {
             replace(
                     current,
                     current.withRewritten(
-                            segments, List.of(), directory, cache, block.deleted().getLast().lsn()));
+                            segments,
+                            List.of(),
+                            directory,
+                            cache,
+                            block.deleted().getLast().lsn()));
             version = VERSIONS.incrementAndGet(); // the time range of the stream may have changed
             revision++;
         }

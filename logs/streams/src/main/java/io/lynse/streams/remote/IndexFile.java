@@ -36,9 +36,10 @@ import java.util.Set;
  *   <li>{@code identity} is a hash of this format's version, and of the object's key and
  *       description. A file with another identity is treated as corrupt, and is rebuilt.
  *   <li>{@code tail} is {@link SegmentIndex#encodeTail}.
- *   <li>{@code escapes} has a bit for each {@link EscapeMarker} of the chunk, if {@code hasEscapes}.
- *   <li>The parts are those that are {@link ChunkPart#indexed}, in the order of the chunk.
- *       They and the directory keep their checksums, which each read verifies.
+ *   <li>{@code escapes} has a bit for each {@link EscapeMarker} of the chunk, if {@code
+ *       hasEscapes}.
+ *   <li>The parts are those that are {@link ChunkPart#indexed}, in the order of the chunk. They and
+ *       the directory keep their checksums, which each read verifies.
  * </ul>
  *
  * The header is written last. The file needs no fsync, because a crash leaves only bytes that fail
@@ -124,7 +125,8 @@ final class IndexFile {
             byte[] directory = ChunkLayout.readFrame(segment, index.directory(chunk));
             SegmentDownloads.write(out, ByteBuffer.wrap(directory));
             for (ChunkPart part : index.layout(chunk, segment).parts())
-                if (part.indexed()) SegmentDownloads.write(out, ByteBuffer.wrap(part.read(segment)));
+                if (part.indexed())
+                    SegmentDownloads.write(out, ByteBuffer.wrap(part.read(segment)));
             header.putInt(Math.toIntExact(out.position() - start));
             header.putInt(findsEscapes ? toBits(index.findEscapes(chunk, segment)) : 0);
         }
@@ -204,7 +206,8 @@ final class IndexFile {
             throws IOException {
         input.read(position, into, length);
         if (!ChunkLayout.endsWithChecksum(into, 0, length))
-            throw new CorruptSegmentException(input.name(), "checksum mismatch at offset " + position);
+            throw new CorruptSegmentException(
+                    input.name(), "checksum mismatch at offset " + position);
     }
 
     boolean isReadFrom(SegmentInput other) {

@@ -65,7 +65,10 @@ final class RangedChunk implements ChunkBytes {
             source = reader.readUncached(wanted);
             source.release(); // the caller's array replaces this copy at once
         } else if (source == null) {
-            source = partly ? reader.readUncached(reader.index.range(chunk)) : reader.download(chunk);
+            source =
+                    partly
+                            ? reader.readUncached(reader.index.range(chunk))
+                            : reader.download(chunk);
             whole = source;
         }
         source.input().read(wanted.offset(), into, wanted.bytes());
@@ -104,9 +107,7 @@ final class RangedChunk implements ChunkBytes {
                         ? reader.fetch(neededRanges(column, wanted, PARTIAL_FETCHES_MAX))
                         : local != null
                                 && reader.fetchAhead(
-                                        chunk,
-                                        local,
-                                        neededRanges(column, wanted, FETCHES_MAX));
+                                        chunk, local, neededRanges(column, wanted, FETCHES_MAX));
         return started && reader.readCached(wanted, into);
     }
 

@@ -124,7 +124,8 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
         try {
             for (int each = 0; each < index.chunkCount(); each++) {
                 for (ChunkPart part : layout(each, local).parts())
-                    if (!part.indexed() && columns.contains(part.column())) scanned.add(part.range());
+                    if (!part.indexed() && columns.contains(part.column()))
+                        scanned.add(part.range());
             }
         } catch (CorruptSegmentException | UncheckedIOException failure) {
             remote.localIndex.discard(local, failure);
@@ -141,7 +142,8 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
     }
 
     SegmentInput input(ForwardingInput.RangeSource source) {
-        return new ForwardingInput(cache.downloads.locate(remote.object()), remote.object(), source);
+        return new ForwardingInput(
+                cache.downloads.locate(remote.object()), remote.object(), source);
     }
 
     /** Starts to fetch ranges into the cache. Returns false if the cache has no room. */

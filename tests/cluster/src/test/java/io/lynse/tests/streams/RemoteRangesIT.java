@@ -58,7 +58,12 @@ class RemoteRangesIT {
                                 URLEncoder.encode(query, UTF_8),
                                 START.plusSeconds(from),
                                 START.plusSeconds(to));
-        return node.api().get(path).orFail(query).json().at("/data/result").valueStream()
+        return node.api()
+                .get(path)
+                .orFail(query)
+                .json()
+                .at("/data/result")
+                .valueStream()
                 .flatMap(stream -> stream.path("values").valueStream())
                 .map(entry -> entry.path(1).asString())
                 .toList();
