@@ -96,6 +96,13 @@ final class LogsBenchCommand implements Callable<Integer> {
     private boolean warm;
 
     @Option(
+            names = "--remote",
+            description =
+                    "move the events to the object store, and count the requests and bytes of"
+                        + " queries")
+    private boolean remote;
+
+    @Option(
             names = "--victorialogs",
             paramLabel = "URL",
             description =
@@ -134,6 +141,11 @@ final class LogsBenchCommand implements Callable<Integer> {
         if (events < 1 || rounds < 1) {
             throw new ParameterException(
                     spec.commandLine(), "--events and --rounds must be at least 1");
+        }
+        if (remote && (warm || victoriaLogs != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--remote cannot be combined with --warm or --victorialogs");
         }
         if (!compression.matches("lz4|zstd")) {
             throw new ParameterException(spec.commandLine(), "--compression must be lz4 or zstd");
@@ -186,7 +198,10 @@ final class LogsBenchCommand implements Callable<Integer> {
         var generated = new GeneratedEvents(events);
         var input = EventBatchFile.write(directory.resolve("events"), generated, compressesInput());
         report("input_mb", input.bytes() / MB, 1, "MB of input");
-        if (victoriaLogs == null) measureNode(launcher, directory, generated, input);
+        if (remote)
+            new RemoteLogsTrial(launcher, directory, compression, storage, this::report)
+                    .run(events, generated, input);
+        else if (victoriaLogs == null) measureNode(launcher, directory, generated, input);
         else measureVictoriaLogs(victoriaLogs, generated, input);
     }
 
