@@ -55,6 +55,14 @@ enum AccumulatorKind {
         return this == EARLIEST || this == LATEST || this == RATE;
     }
 
+    /** Returns whether the accumulator is a {@link NumberAccumulator} of unconverted numbers. */
+    boolean takesNumbers() {
+        return switch (this) {
+            case SUM, EXTREMES, VARIANCE, PERCENTILES, EXACT_PERCENTILES -> true;
+            default -> false;
+        };
+    }
+
     /** Returns whether the accumulator needs the real {@link RowTime}. */
     boolean isOrdered() {
         return switch (this) {

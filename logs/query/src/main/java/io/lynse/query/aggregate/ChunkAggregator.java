@@ -5,6 +5,7 @@ import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ColumnNumbers;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.SegmentSummary;
@@ -18,11 +19,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
 /** Adds the events of chunks to a group table. Not thread-safe. */
 public final class ChunkAggregator {
     /** Marks a dictionary code whose value the accumulator skips. */
     private static final Object SKIPPED = new Object();
+
+    /** All numbers of a column are decoded only if it has at most this many per selected row. */
+    private static final int NUMBERS_PER_ROW_MAX = 4;
 
     private final Aggregation aggregation;
     private final EventSelection selection;
@@ -145,25 +150,42 @@ public final class ChunkAggregator {
             counts[0] = rows.cardinality();
             sampleRows[0] = rows.nextSetBit(0);
         } else {
-            forEachRun(rows, (from, to) -> count(slots.slots(), from, to, counts, sampleRows));
+            RowRun.forEach(rows, (from, to) -> count(slots.slots(), from, to, counts, sampleRows));
         }
         // If the chunk is in one bucket, its times need not be read.
         boolean inOneBucket =
                 aggregation.isTimechart()
                         && aggregation.keys().lastIndexOf(LogEvent.TIME) == 0
                         && bucket(chunk.minTimeNanos()) == bucket(chunk.maxTimeNanos());
+        FieldColumn onlyKey = onlyKeyColumn(reader);
+        IntFunction<GroupTable.GroupState> groupOfCode =
+                onlyKey == null ? null : table.groupsOfCodes(onlyKey);
         for (int slot = 0; slot < counts.length; slot++) {
             if (counts[slot] == 0) continue;
             budget.checkDeadline(slot);
-            row.reset(stream, reader, sampleRows[slot]);
-            if (inOneBucket) row.set(LogEvent.TIME, Values.instant(chunk.minTimeNanos()));
-            GroupTable.GroupState group = table.groupOf(row);
+            int code = onlyKey == null ? FieldColumn.ABSENT : onlyKey.code(sampleRows[slot]);
+            GroupTable.GroupState group;
+            if (groupOfCode != null && code != FieldColumn.ABSENT) {
+                group = groupOfCode.apply(code);
+            } else {
+                row.reset(stream, reader, sampleRows[slot]);
+                if (inOneBucket) row.set(LogEvent.TIME, Values.instant(chunk.minTimeNanos()));
+                group = table.groupOf(row);
+            }
             if (group == null) continue;
             group.rows += counts[slot];
             groupOfSlot[slot] = group;
         }
         for (int input = 0; input < aggregation.inputs().size(); input++)
             addColumn(input, reader, rows, slots.slots(), groupOfSlot);
+    }
+
+    /** Returns null unless the groups have one key, which is a column of the chunk. */
+    private @Nullable FieldColumn onlyKeyColumn(ChunkReader reader) {
+        if (aggregation.keys().size() != 1) return null;
+        String key = aggregation.keys().getFirst();
+        String name = aggregation.derivedKey(key) == null ? Row.columnName(key) : null;
+        return name == null ? null : reader.column(name);
     }
 
     private static void count(int[] slots, int from, int to, int[] counts, int[] sampleRows) {
@@ -183,13 +205,25 @@ public final class ChunkAggregator {
         FieldColumn column = reader.column(Objects.requireNonNull(columnName(input)));
         if (column == null) return;
         budget.checkDeadline();
-        var accumulators = new Accumulator[groupOfSlot.length];
-        for (int slot = 0; slot < groupOfSlot.length; slot++) {
-            GroupTable.GroupState group = groupOfSlot[slot];
-            if (group != null) accumulators[slot] = group.accumulators[index];
+        boolean decodesAll =
+                input.kind().takesNumbers()
+                        && column.codeLimit() / NUMBERS_PER_ROW_MAX <= rows.cardinality();
+        ColumnNumbers numbers = decodesAll ? column.numbers() : null;
+        if (numbers != null) {
+            var targets = accumulators(groupOfSlot, index, NumberAccumulator[]::new);
+            int[] codes = column.codes();
+            long[] integers = numbers.integers();
+            BitSet remaining =
+                    integers != null && input.kind() == AccumulatorKind.PERCENTILES
+                            ? PercentileAccumulator.countRows(targets, slots, integers, codes, rows)
+                            : rows;
+            RowRun.forEach(
+                    remaining, (from, to) -> addNumbers(numbers, codes, from, to, slots, targets));
+            return;
         }
+        var accumulators = accumulators(groupOfSlot, index, Accumulator[]::new);
         Argument argument = columnArgument(input.kind(), column);
-        forEachRun(
+        RowRun.forEach(
                 rows,
                 (from, to) -> {
                     for (int at = from; at < to; at++) {
@@ -201,16 +235,31 @@ public final class ChunkAggregator {
                 });
     }
 
-    /** Receives the consecutive rows from {@code from} to before {@code to}. */
-    private interface RowRun {
-        void accept(int from, int to);
+    /** Returns the accumulator of one input for each slot, or null if the slot has no group. */
+    private static <T extends Accumulator> T[] accumulators(
+            GroupTable.@Nullable GroupState[] groupOfSlot, int input, IntFunction<T[]> newArray) {
+        T[] typed = newArray.apply(groupOfSlot.length);
+        Accumulator[] accumulators = typed;
+        for (int slot = 0; slot < groupOfSlot.length; slot++) {
+            GroupTable.GroupState group = groupOfSlot[slot];
+            if (group != null) accumulators[slot] = group.accumulators[input];
+        }
+        return typed;
     }
 
-    private static void forEachRun(BitSet rows, RowRun run) {
-        for (int from = rows.nextSetBit(0); from >= 0; ) {
-            int to = rows.nextClearBit(from);
-            run.accept(from, to);
-            from = rows.nextSetBit(to);
+    private static void addNumbers(
+            ColumnNumbers numbers,
+            int[] codes,
+            int from,
+            int to,
+            int[] slots,
+            NumberAccumulator[] accumulators) {
+        for (int at = from; at < to; at++) {
+            NumberAccumulator accumulator = accumulators[slots[at]];
+            int code = codes[at];
+            if (accumulator == null || code == FieldColumn.ABSENT) continue;
+            if (numbers.isDouble(code)) accumulator.addDouble(numbers.doubleValue(code));
+            else accumulator.addLong(numbers.longValue(code));
         }
     }
 

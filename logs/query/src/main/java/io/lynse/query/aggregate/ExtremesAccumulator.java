@@ -10,19 +10,52 @@ import io.lynse.query.syntax.AggregateCall;
 import org.jspecify.annotations.Nullable;
 
 /** Computes {@code min}, {@code max} and {@code range} of numbers or times. */
-final class ExtremesAccumulator implements Accumulator {
+final class ExtremesAccumulator extends NumberAccumulator {
     private final TableMemory memory;
     private @Nullable Object min;
     private @Nullable Object max;
+
+    /** A number within these bounds changes neither extreme. NaN makes the range empty. */
+    private double innerMin = Double.NaN;
+
+    private double innerMax = Double.NaN;
 
     ExtremesAccumulator(TableMemory memory) {
         this.memory = memory;
     }
 
     @Override
+    void addLong(long number) {
+        if (!isInside((double) number)) add(number, RowTime.UNUSED);
+    }
+
+    @Override
+    void addDouble(double number) {
+        if (!isInside(number)) add(number, RowTime.UNUSED);
+    }
+
+    private boolean isInside(double number) {
+        return number >= innerMin && number <= innerMax;
+    }
+
+    @Override
     public void add(Object value, RowTime time) {
-        if (min == null || compare(value, min) < 0) min = replace(min, value);
-        if (max == null || compare(value, max) > 0) max = replace(max, value);
+        if (min == null || compare(value, min) < 0) {
+            min = replace(min, value);
+            innerMin = innerBound(value, Double.POSITIVE_INFINITY);
+        }
+        if (max == null || compare(value, max) > 0) {
+            max = replace(max, value);
+            innerMax = innerBound(value, Double.NEGATIVE_INFINITY);
+        }
+    }
+
+    /**
+     * From 2^53, different integers round to the same double, so the bound excludes that double.
+     */
+    private static double innerBound(Object extreme, double inward) {
+        double bound = extreme instanceof Number number ? number.doubleValue() : Double.NaN;
+        return Math.abs(bound) < 0x1p53 ? bound : Math.nextAfter(bound, inward);
     }
 
     private Object replace(@Nullable Object previous, Object value) {

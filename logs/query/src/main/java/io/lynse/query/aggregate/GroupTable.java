@@ -6,6 +6,7 @@ import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
+import io.lynse.query.source.FieldColumn;
 import io.lynse.query.syntax.AggregateCall;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 
 /**
@@ -52,6 +55,7 @@ public final class GroupTable {
     private final QueryBudget budget;
     private final TableMemory memory;
     private final Map<@Nullable Object, GroupState> groups = new HashMap<>();
+    private GroupsById groupsById;
     private long addedRows;
     private long combinations;
 
@@ -59,6 +63,7 @@ public final class GroupTable {
         this.aggregation = aggregation;
         this.budget = budget;
         memory = new TableMemory(budget);
+        groupsById = new GroupsById(memory);
     }
 
     /** Returns the number of groups. */
@@ -117,6 +122,24 @@ public final class GroupTable {
         return keyValues == null ? null : group(keyValues);
     }
 
+    /**
+     * Returns the group of each code of a column, other than {@link FieldColumn#ABSENT}. The column
+     * must be the only key.
+     */
+    IntFunction<GroupState> groupsOfCodes(FieldColumn column) {
+        IntToLongFunction ids = column.valueIds(groupsById::numberOfShape);
+        return code -> {
+            long id = ids.applyAsLong(code);
+            GroupState group = groupsById.get(id);
+            if (group != null) return group;
+            List<@Nullable Object> keyValues = new ArrayList<>(1);
+            keyValues.add(column.value(code));
+            group = group(keyValues);
+            groupsById.put(id, group);
+            return group;
+        };
+    }
+
     private GroupState group(List<@Nullable Object> keyValues) {
         Object key = hashKey(keyValues);
         GroupState group = groups.get(key);
@@ -153,6 +176,7 @@ public final class GroupTable {
      * Its memory covers the message until then, because each group is dropped when it is written.
      */
     public byte[] drainTo(ValueOutput out) {
+        groupsById = new GroupsById(memory);
         out.writeLong(groups.size());
         long written = 0;
         for (Iterator<GroupState> each = groups.values().iterator();
@@ -175,6 +199,24 @@ public final class GroupTable {
         merge(new ValueInput(partial));
         budget.release(partial.length);
         return partial;
+    }
+
+    /**
+     * Moves the groups of another thread's table here. Condensed percentile states are combined
+     * directly, because their encoding is either much larger or less accurate.
+     */
+    public void moveFrom(GroupTable other) {
+        long visited = 0;
+        for (GroupState source : other.groups.values()) {
+            budget.checkDeadline(visited++);
+            for (int i = 0; i < source.accumulators.length; i++) {
+                if (source.accumulators[i] instanceof PercentileAccumulator state
+                        && state.isCondensed())
+                    ((PercentileAccumulator) group(source.keyValues).accumulators[i])
+                            .moveFrom(state);
+            }
+        }
+        takeAll(other);
     }
 
     /** Merges the partial states that {@link #drainTo} wrote. */

@@ -1,8 +1,6 @@
 package io.lynse.query.aggregate;
 
-import com.tdunning.math.stats.MergingDigest;
-import com.tdunning.math.stats.ScaleFunction;
-
+import io.lynse.query.aggregate.RankSummary.Centroid;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.syntax.AggregateCall;
@@ -10,46 +8,47 @@ import io.lynse.query.syntax.AggregateCall;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 
 /**
- * Computes percentiles: exactly for up to 10,000 values, and from centroids for more.
+ * Computes percentiles: exactly for up to 10,000 values, and within 1% of the rank for more.
  *
- * <p>Measurements such as durations repeat, so the values beyond that limit are first counted in a
- * hash table, which is much cheaper than a t-digest. If too many values are distinct, the counts
- * become centroids, and a t-digest takes the remaining values.
+ * <p>A value is appended to a buffer, and a full buffer is merged into a {@link RankSummary}. Many
+ * measurements are small integers, such as durations in milliseconds. If a group has enough of
+ * them, they are counted in an array instead, which is exact, smaller and faster.
  *
- * <p>The centroids of merged digests are only collected, a few hundred from each. Compressing them
- * again would add error.
+ * <p>The encoding has either all values, or centroids. Received centroids are only collected, a few
+ * hundred from each shard, because their rank bounds are not sent.
  */
-final class PercentileAccumulator implements Accumulator {
+final class PercentileAccumulator extends NumberAccumulator {
     private static final int EXACT_VALUES_MAX = 10_000;
 
-    /**
-     * With the scale function K_1, a centroid holds at most pi/500 of the values. This keeps the
-     * rank error below 1% at the median too, where the default scale function is coarse.
-     */
-    private static final int COMPRESSION = 500;
+    /** A smaller buffer is not worth a search for integers to count. */
+    private static final int COUNTED_BUFFER_MIN = 256;
 
-    private static final int DIGEST_BYTES = 160 << 10;
-    private static final double[] NONE = {};
+    private static final int COUNTERS_MAX = 1 << 14;
+
+    /** The counters take no more memory than their values would take in the buffer. */
+    private static final int COUNTERS_PER_VALUE_MAX = Double.BYTES / Character.BYTES;
 
     private static final int CENTROID_BYTES = 40;
-
-    /** The mean and the number of some neighboring values. */
-    private record WeightedMean(double mean, long weight) {}
+    private static final double[] NO_VALUES = {};
+    private static final char[] NO_COUNTERS = {};
 
     private final TableMemory memory;
     private final int exactValuesMax;
-    private final List<WeightedMean> merged = new ArrayList<>();
-    private double[] values = NONE;
-    private int count;
-    private @Nullable ValueCounts counts;
-    private @Nullable MergingDigest digest;
+
+    /** The index is the value. A counter has 16 bits, so that many groups fit in the CPU cache. */
+    private char[] counters = NO_COUNTERS;
+
+    private double[] buffer = NO_VALUES;
+    private int buffered;
+    private RankSummary summary = RankSummary.EMPTY;
+    private @Nullable List<Centroid> received;
 
     PercentileAccumulator(TableMemory memory) {
         this(memory, EXACT_VALUES_MAX);
@@ -66,121 +65,209 @@ final class PercentileAccumulator implements Accumulator {
     }
 
     @Override
-    public void add(Object value, RowTime time) {
-        addNumber(((Number) value).doubleValue());
+    void addLong(long number) {
+        if (number >= 0 && number < counters.length) count((int) number);
+        else append((double) number);
     }
 
-    private void addNumber(double number) {
-        if (count < values.length) values[count++] = number;
-        else if (counts == null || !counts.tryAdd(number)) addBeyondCapacity(number);
+    @Override
+    void addDouble(double number) {
+        if (isIntegerBelow(counters.length, number)) count((int) number);
+        else append(number);
     }
 
-    private void addBeyondCapacity(double number) {
-        if (counts != null) startDigest(counts);
-        if (digest != null) {
-            digest.add(number);
-            return;
+    /** Compares bits, so that -0.0 keeps its sign. */
+    private static boolean isIntegerBelow(int limit, double number) {
+        return number < limit
+                && Double.doubleToRawLongBits(number) == Double.doubleToRawLongBits((char) number);
+    }
+
+    private void count(int number) {
+        if (++counters[number] == Character.MAX_VALUE) summarizeCounters();
+    }
+
+    /**
+     * Adds the rows of a column for which a counter exists and does not become full. This loop
+     * makes no calls and reads no accumulator, so it is twice as fast as {@link #addLong}.
+     *
+     * @param accumulators the accumulator of each slot, or null
+     * @param integers the value of each code, from code 1
+     * @return the remaining rows
+     */
+    static BitSet countRows(
+            NumberAccumulator[] accumulators,
+            int[] slots,
+            long[] integers,
+            int[] codes,
+            BitSet rows) {
+        var counters = new char[accumulators.length][];
+        boolean hasCounters = false;
+        for (int slot = 0; slot < counters.length; slot++) {
+            counters[slot] =
+                    accumulators[slot] instanceof PercentileAccumulator each
+                            ? each.counters
+                            : NO_COUNTERS;
+            hasCounters |= counters[slot].length > 0;
         }
-        if (count == exactValuesMax) {
-            startCounting();
-        } else {
-            int capacity = Math.clamp(2L * count, 4, exactValuesMax);
-            memory.add((long) Double.BYTES * (capacity - count));
-            values = Arrays.copyOf(values, capacity);
+        if (!hasCounters) return rows;
+        var remaining = new long[Math.ceilDiv(rows.length(), Long.SIZE)];
+        RowRun.forEach(
+                rows,
+                (from, to) -> countRun(counters, slots, integers, codes, from, to, remaining));
+        return BitSet.valueOf(remaining);
+    }
+
+    private static void countRun(
+            char[][] countersOfSlot,
+            int[] slots,
+            long[] integers,
+            int[] codes,
+            int from,
+            int to,
+            long[] remaining) {
+        for (int row = from; row < to; row++) {
+            char[] counters = countersOfSlot[slots[row]];
+            int index = codes[row] - 1;
+            if (index < 0) continue;
+            long number = integers[index];
+            if (Long.compareUnsigned(number, counters.length) < 0
+                    && counters[(int) number] < Character.MAX_VALUE - 1) counters[(int) number]++;
+            else remaining[row >>> 6] |= 1L << row;
         }
-        addNumber(number);
     }
 
-    private void startCounting() {
-        double[] exact = values;
-        int size = count;
-        values = NONE;
-        count = 0;
-        memory.add((long) -Double.BYTES * exact.length);
-        counts = new ValueCounts(memory);
-        for (int i = 0; i < size; i++) addNumber(exact[i]);
+    /** Returns the number of added values, or any number above {@code limit} if there are more. */
+    private long countUpTo(int limit) {
+        long count = summary.total() + buffered;
+        for (int i = 0; i < counters.length && count <= limit; i++) count += counters[i];
+        return count;
     }
 
-    private void startDigest(ValueCounts full) {
-        int before = merged.size();
-        addCentroids(full, merged);
-        memory.add(DIGEST_BYTES + (long) CENTROID_BYTES * (merged.size() - before) - full.bytes());
-        counts = null;
-        digest = new MergingDigest(COMPRESSION);
-        digest.setScaleFunction(ScaleFunction.K_1);
+    private void append(double number) {
+        if (buffered == buffer.length) makeRoom();
+        buffer[buffered++] = number;
     }
 
-    /** Returns all values as centroids, sorted by their means. */
-    private List<WeightedMean> centroids() {
-        if (count > 0) startCounting();
-        var all = new ArrayList<>(merged);
-        if (counts != null) addCentroids(counts, all);
-        if (digest != null) addCentroids(digest, all);
-        all.sort(Comparator.comparingDouble(WeightedMean::mean));
+    private void makeRoom() {
+        if (tryCountBuffer()) return;
+        if (buffered == exactValuesMax) summarizeBuffer();
+        else resizeBuffer(Math.clamp(2L * buffered, 4, exactValuesMax));
+    }
+
+    /** Moves the buffer's small integers to the counters, if they are at least half of it. */
+    private boolean tryCountBuffer() {
+        // A full counter goes to the summary, so an accumulator that must stay exact has none.
+        if (buffered < COUNTED_BUFFER_MIN || exactValuesMax > EXACT_VALUES_MAX) return false;
+        int limit = (int) Math.min(COUNTERS_MAX, COUNTERS_PER_VALUE_MAX * countUpTo(COUNTERS_MAX));
+        int integers = 0;
+        int largest = 0;
+        for (int i = 0; i < buffered; i++) {
+            if (!isIntegerBelow(limit, buffer[i])) continue;
+            integers++;
+            largest = Math.max(largest, (int) buffer[i]);
+        }
+        if (integers < buffered / 2) return false;
+        growCounters(Math.min(limit, 2 * largest + 1));
+        int size = buffered;
+        buffered = 0;
+        for (int i = 0; i < size; i++) addDouble(buffer[i]);
+        return true;
+    }
+
+    private void growCounters(int length) {
+        if (length <= counters.length) return;
+        memory.add((long) Character.BYTES * (length - counters.length));
+        counters = Arrays.copyOf(counters, length);
+    }
+
+    private void resizeBuffer(int capacity) {
+        memory.add((long) Double.BYTES * (capacity - buffer.length));
+        buffer = Arrays.copyOf(buffer, capacity);
+    }
+
+    private void summarizeBuffer() {
+        if (buffered > 0) addToSummary(RankSummary.ofValues(buffer, buffered));
+        buffered = 0;
+    }
+
+    private void summarizeCounters() {
+        addToSummary(RankSummary.ofCounts(counters));
+        Arrays.fill(counters, (char) 0);
+    }
+
+    private void addToSummary(RankSummary more) {
+        RankSummary merged = summary.merge(more);
+        memory.add(merged.bytes() - summary.bytes());
+        summary = merged;
+    }
+
+    private void dropCounters() {
+        memory.add((long) -Character.BYTES * counters.length);
+        counters = NO_COUNTERS;
+    }
+
+    /** Moves the counted values to the buffer. The state must be exact. */
+    private void expandCounters() {
+        int total = (int) countUpTo(exactValuesMax);
+        if (total == buffered) return;
+        if (total > buffer.length) resizeBuffer(total);
+        for (int value = 0; buffered < total; buffered += counters[value++])
+            Arrays.fill(buffer, buffered, buffered + counters[value], value);
+        dropCounters();
+    }
+
+    /** Returns whether {@link #moveFrom} is better than merging this state's encoding. */
+    boolean isCondensed() {
+        return counters.length > 0 || summary.total() > 0;
+    }
+
+    /** Moves the added values of another thread's accumulator here. */
+    void moveFrom(PercentileAccumulator other) {
+        growCounters(other.counters.length);
+        if (!tryAddCounters(other.counters)) addToSummary(RankSummary.ofCounts(other.counters));
+        addToSummary(other.summary);
+        for (int i = 0; i < other.buffered; i++) addDouble(other.buffer[i]);
+        other.buffered = 0;
+        other.resizeBuffer(0);
+        other.dropCounters();
+        other.memory.add(-other.summary.bytes());
+        other.summary = RankSummary.EMPTY;
+    }
+
+    /** Returns false, and changes nothing, if a counter would become full. */
+    private boolean tryAddCounters(char[] more) {
+        int highest = 0;
+        for (int i = 0; i < more.length; i++) highest = Math.max(highest, counters[i] + more[i]);
+        if (highest >= Character.MAX_VALUE) return false;
+        for (int i = 0; i < more.length; i++) counters[i] += more[i];
+        return true;
+    }
+
+    /** Returns all values as centroids, in ascending order. */
+    private List<Centroid> centroids() {
+        summarizeBuffer();
+        summarizeCounters();
+        var all = new ArrayList<Centroid>();
+        summary.addCentroidsTo(all);
+        if (received == null) return all;
+        all.addAll(received);
+        all.sort(Comparator.comparingDouble(Centroid::value));
         return all;
-    }
-
-    /**
-     * Combines neighboring values up to the weight that the digest allows at their rank. A heavier
-     * value gets a centroid of weight 1 at each end, so that interpolation returns exactly that
-     * value for all of its ranks.
-     */
-    private static void addCentroids(ValueCounts counts, List<WeightedMean> centroids) {
-        double[] sorted = counts.sortedValues();
-        var weights = new long[sorted.length];
-        long total = 0;
-        for (int i = 0; i < sorted.length; i++) {
-            weights[i] = counts.countOf(sorted[i]);
-            total += weights[i];
-        }
-        long rank = 0;
-        for (int next = 0; next < sorted.length; ) {
-            double weightMax =
-                    2 * Math.PI / COMPRESSION * Math.sqrt((double) rank * (total - rank));
-            double mean = sorted[next];
-            long weight = weights[next++];
-            for (; next < sorted.length && weight + weights[next] <= weightMax; next++) {
-                weight += weights[next];
-                double share = (double) weights[next] / weight;
-                mean = Math.min(mean * (1 - share) + sorted[next] * share, sorted[next]);
-            }
-            if (weight > Math.max(2, weightMax)) {
-                centroids.add(new WeightedMean(mean, 1));
-                centroids.add(new WeightedMean(mean, weight - 2));
-                centroids.add(new WeightedMean(mean, 1));
-            } else {
-                centroids.add(new WeightedMean(mean, weight));
-            }
-            rank += weight;
-        }
-    }
-
-    /**
-     * Reads the digest's serialized form: a format code, the minimum, the maximum, the compression,
-     * a count, and pairs of a weight and a mean. {@link MergingDigest#centroids} would round the
-     * means, so that a percentile of equal values would differ from that value.
-     */
-    private static void addCentroids(MergingDigest digest, List<WeightedMean> centroids) {
-        ByteBuffer bytes = ByteBuffer.allocate(digest.byteSize());
-        digest.asBytes(bytes);
-        bytes.position(Integer.BYTES + 3 * Double.BYTES);
-        for (int left = bytes.getInt(); left > 0; left--) {
-            long weight = (long) bytes.getDouble();
-            centroids.add(new WeightedMean(bytes.getDouble(), weight));
-        }
     }
 
     @Override
     public void write(ValueOutput out) {
-        out.writeBoolean(isApproximate());
-        if (!isApproximate()) {
-            out.writeLong(count).writeDoubles(values, count);
+        boolean approximate = isApproximate();
+        out.writeBoolean(approximate);
+        if (!approximate) {
+            expandCounters();
+            out.writeLong(buffered).writeDoubles(buffer, buffered);
             return;
         }
-        List<WeightedMean> centroids = centroids();
+        List<Centroid> centroids = centroids();
         out.writeLong(centroids.size());
-        for (WeightedMean centroid : centroids)
-            out.writeDouble(centroid.mean).writeLong(centroid.weight);
+        for (Centroid centroid : centroids)
+            out.writeDouble(centroid.value()).writeLong(centroid.weight());
     }
 
     @Override
@@ -189,56 +276,63 @@ final class PercentileAccumulator implements Accumulator {
         int size = in.readCount();
         if (centroids) {
             memory.add((long) CENTROID_BYTES * size);
+            if (received == null) received = new ArrayList<>(size);
             for (int i = 0; i < size; i++)
-                merged.add(new WeightedMean(in.readDouble(), in.readLong()));
-        } else if (!isApproximate() && count + size <= exactValuesMax) {
-            if (count + size > values.length) {
-                memory.add((long) Double.BYTES * (count + size - values.length));
-                values = Arrays.copyOf(values, count + size);
-            }
-            in.readDoubles(values, count, size);
-            count += size;
+                received.add(new Centroid(in.readDouble(), in.readLong()));
+        } else if (buffered + size <= exactValuesMax) {
+            if (buffered + size > buffer.length) resizeBuffer(buffered + size);
+            in.readDoubles(buffer, buffered, size);
+            buffered += size;
         } else {
-            for (int i = 0; i < size; i++) addNumber(in.readDouble());
+            for (int i = 0; i < size; i++) addDouble(in.readDouble());
         }
     }
 
     @Override
     public @Nullable Object result(AggregateCall call) {
         if (isApproximate()) return Accumulator.finite(estimate(call.percentile()));
-        if (count == 0) return null;
+        expandCounters();
+        if (buffered == 0) return null;
         // In binary arithmetic, 99.9 percent of 1,000 would not be a whole rank.
         double hundredths =
                 BigDecimal.valueOf(call.percentile())
-                        .multiply(BigDecimal.valueOf(count - 1L))
+                        .multiply(BigDecimal.valueOf(buffered - 1L))
                         .doubleValue();
         int rank = (int) (hundredths / 100);
-        double below = QuickSelect.select(values, 0, count, rank);
+        double below = QuickSelect.select(buffer, 0, buffered, rank);
         if (hundredths % 100 == 0) return below;
-        double above = QuickSelect.select(values, rank + 1, count, rank + 1);
-        return Accumulator.finite(below + (above - below) * (hundredths % 100 / 100.0));
+        double above = QuickSelect.select(buffer, rank + 1, buffered, rank + 1);
+        return Accumulator.finite(interpolate(below, above, hundredths % 100 / 100.0));
     }
 
     /** Interpolates between two centroids, each of which stands at the middle of its ranks. */
     private double estimate(double percentile) {
-        List<WeightedMean> centroids = centroids();
-        double rank =
-                centroids.stream().mapToLong(WeightedMean::weight).sum() * (percentile / 100.0);
-        double middle = centroids.getFirst().weight / 2.0;
-        if (rank <= middle) return centroids.getFirst().mean;
+        List<Centroid> centroids = centroids();
+        long weights = 0;
+        for (Centroid centroid : centroids) weights += centroid.weight();
+        double rank = weights * (percentile / 100.0);
+        double middle = centroids.getFirst().weight() / 2.0;
+        if (rank <= middle) return centroids.getFirst().value();
         for (int i = 1; i < centroids.size(); i++) {
-            WeightedMean below = centroids.get(i - 1);
-            WeightedMean above = centroids.get(i);
-            double distance = (below.weight + above.weight) / 2.0;
+            Centroid below = centroids.get(i - 1);
+            Centroid above = centroids.get(i);
+            double distance = (below.weight() + above.weight()) / 2.0;
             if (rank <= middle + distance)
-                return below.mean + (above.mean - below.mean) * ((rank - middle) / distance);
+                return interpolate(below.value(), above.value(), (rank - middle) / distance);
             middle += distance;
         }
-        return centroids.getLast().mean;
+        return centroids.getLast().value();
+    }
+
+    private static double interpolate(double below, double above, double share) {
+        // The difference of two huge numbers with opposite signs overflows.
+        return Double.isFinite(above - below)
+                ? below + (above - below) * share
+                : below * (1 - share) + above * share;
     }
 
     @Override
     public boolean isApproximate() {
-        return counts != null || digest != null || !merged.isEmpty();
+        return received != null || countUpTo(exactValuesMax) > exactValuesMax;
     }
 }

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * Computes {@code sum} and {@code avg}. Integers are added in 128 bits, so their sum does not
  * depend on the order. Doubles use Neumaier's compensated summation.
  */
-final class SumAccumulator implements Accumulator {
+final class SumAccumulator extends NumberAccumulator {
     private long count;
     private long high;
 
@@ -25,14 +25,16 @@ final class SumAccumulator implements Accumulator {
     private double compensation;
 
     @Override
-    public void add(Object value, RowTime time) {
+    void addLong(long number) {
         count++;
-        if (value instanceof Long whole) {
-            addInteger(whole >> 63, whole);
-        } else {
-            hasDoubles = true;
-            addDouble((Double) value);
-        }
+        addInteger(number >> 63, number);
+    }
+
+    @Override
+    void addDouble(double number) {
+        count++;
+        hasDoubles = true;
+        addCompensated(number);
     }
 
     private void addInteger(long otherHigh, long otherLow) {
@@ -40,7 +42,7 @@ final class SumAccumulator implements Accumulator {
         high += otherHigh + (Long.compareUnsigned(low, otherLow) < 0 ? 1 : 0);
     }
 
-    private void addDouble(double value) {
+    private void addCompensated(double value) {
         double next = sum + value;
         if (Double.isFinite(sum) && Double.isFinite(value))
             compensation +=
@@ -60,7 +62,7 @@ final class SumAccumulator implements Accumulator {
         addInteger(in.readLong(), in.readLong());
         if (!in.readBoolean()) return;
         hasDoubles = true;
-        addDouble(in.readDouble());
+        addCompensated(in.readDouble());
         compensation += in.readDouble();
     }
 

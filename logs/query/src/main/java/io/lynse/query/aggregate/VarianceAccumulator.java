@@ -10,14 +10,18 @@ import org.jspecify.annotations.Nullable;
  * Computes the variance and standard deviation with Welford's update and the merge of Chan et al.
  * Unlike a sum of squares, these stay accurate when the mean is large.
  */
-final class VarianceAccumulator implements Accumulator {
+final class VarianceAccumulator extends NumberAccumulator {
     private long count;
     private double mean;
     private double squaredDeviations;
 
     @Override
-    public void add(Object value, RowTime time) {
-        double number = ((Number) value).doubleValue();
+    void addLong(long number) {
+        addDouble((double) number);
+    }
+
+    @Override
+    void addDouble(double number) {
         double delta = number - mean;
         count++;
         mean += delta / count;

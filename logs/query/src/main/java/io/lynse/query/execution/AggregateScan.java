@@ -183,7 +183,7 @@ final class AggregateScan {
     private byte[] merge(GroupTable summarized) {
         tables.add(summarized);
         GroupTable merged = tables.getFirst();
-        for (GroupTable other : tables.subList(1, tables.size())) merged.takeAll(other);
+        for (GroupTable other : tables.subList(1, tables.size())) merged.moveFrom(other);
         return merged.drainTo(ShardResponse.success().writeLong(scanned.get()));
     }
 }

@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.BitSet;
 import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+import java.util.function.ToIntFunction;
 
 /**
  * The values of one field in one chunk. Rows with the same code have the same value, so a condition
@@ -12,6 +14,12 @@ import java.util.function.IntPredicate;
 public interface FieldColumn {
     /** The code of a row that lacks the field. */
     int ABSENT = 0;
+
+    /** The result of {@link #valueIds} for a value without an id. */
+    long NO_ID = -1;
+
+    /** The highest number that {@link #valueIds} accepts for a shape. */
+    int SHAPES_MAX = 4095;
 
     /** Returns the number of codes, including {@link #ABSENT}. */
     int codeCount();
@@ -28,6 +36,26 @@ public interface FieldColumn {
 
     /** Returns a String, Long, Double or Boolean, or null for {@link #ABSENT}. */
     @Nullable Object value(int code);
+
+    /**
+     * Decodes all values at once. Returns null if a value is not a number, or if this column has no
+     * faster way than {@link #value}.
+     */
+    default @Nullable ColumnNumbers numbers() {
+        return null;
+    }
+
+    /**
+     * Returns the id of each code other than {@link #ABSENT}, which is much cheaper than its value.
+     * Codes with the same id have the same value, also in different chunks. Only integers and texts
+     * with a few digits have ids.
+     *
+     * @param numberOfShape numbers the texts that remain without the digits, from 1 and in the same
+     *     way for all chunks; returns 0 to refuse a shape
+     */
+    default IntToLongFunction valueIds(ToIntFunction<String> numberOfShape) {
+        return _ -> NO_ID;
+    }
 
     /** Clears the rows whose code fails the test. Each code of these rows is tested once. */
     default void retain(BitSet rows, IntPredicate acceptsCode) {

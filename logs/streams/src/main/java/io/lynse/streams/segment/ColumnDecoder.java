@@ -3,11 +3,14 @@ package io.lynse.streams.segment;
 import io.lynse.events.model.FieldType;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ColumnNumbers;
 import io.lynse.query.source.FieldColumn;
+import io.lynse.query.source.FieldSummary;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.WordIndex.WordFilter;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.DecimalValues;
 import io.lynse.streams.segment.codec.IntegerValues;
 import io.lynse.streams.segment.codec.PackedLongs;
 import io.lynse.streams.segment.codec.ShortDecimals;
@@ -21,6 +24,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+import java.util.function.ToIntFunction;
 
 /**
  * Reads one column of a chunk. The values and the rows are each read on first use. The code of a
@@ -56,6 +61,7 @@ final class ColumnDecoder implements FieldColumn {
     private int[] sparseRows = NONE;
     private int lastPosition;
     private @Nullable Object @Nullable [] decoded;
+    private @Nullable ColumnNumbers numbers;
     private @Nullable ByteCursor rowsFrame;
     private byte[] searchedText = {};
     private @Nullable BitSet searchResult;
@@ -223,6 +229,56 @@ final class ColumnDecoder implements FieldColumn {
         if (type == FieldType.DOUBLE && scratch.size() < FieldType.WIDE_INTEGER_DIGITS_MIN)
             return ShortDecimals.parse(scratch.array(), scratch.size());
         return type.decode(scratch.array(), 0, scratch.size());
+    }
+
+    @Override
+    public @Nullable ColumnNumbers numbers() {
+        if (numbers == null) numbers = decodeNumbers();
+        return numbers;
+    }
+
+    private @Nullable ColumnNumbers decodeNumbers() {
+        boolean hasDoubles = false;
+        for (FieldSummary each : info.types()) {
+            if (each.type() == FieldType.DOUBLE) hasDoubles = true;
+            else if (each.type() != FieldType.LONG) return null;
+        }
+        if (!hasDoubles && values() instanceof IntegerValues integers)
+            return new ColumnNumbers(integers.numbers(), null);
+        double[] known = values() instanceof DecimalValues decimals ? decimals.toDoubles() : null;
+        var bits = new long[info.valueCount()];
+        var doubles = new boolean[bits.length];
+        for (int i = 0; i < bits.length; i++) {
+            doubles[i] = type(i + 1) == FieldType.DOUBLE;
+            if (known != null && !Double.isNaN(known[i])) {
+                bits[i] = doubles[i] ? Double.doubleToRawLongBits(known[i]) : (long) known[i];
+                continue;
+            }
+            // An integer beyond 64 bits is a string.
+            if (!(decode(i + 1) instanceof Number number)) return null;
+            bits[i] =
+                    doubles[i]
+                            ? Double.doubleToRawLongBits(number.doubleValue())
+                            : number.longValue();
+        }
+        return new ColumnNumbers(bits, doubles);
+    }
+
+    /** An integer is its own id. It is below the ids of texts, whose shapes have numbers from 1. */
+    @Override
+    public IntToLongFunction valueIds(ToIntFunction<String> numberOfShape) {
+        FieldType type = info.types().size() == 1 ? type(1) : null;
+        if (type == FieldType.STRING && values() instanceof DecimalValues texts) {
+            IntToLongFunction ids = texts.ids(numberOfShape);
+            return code -> ids.applyAsLong(code - 1);
+        }
+        if (type == FieldType.LONG && values() instanceof IntegerValues integers) {
+            return code -> {
+                long number = integers.get(code - 1);
+                return number >>> DecimalValues.ID_DIGIT_BITS == 0 ? number : NO_ID;
+            };
+        }
+        return FieldColumn.super.valueIds(numberOfShape);
     }
 
     /** Returns {@link ChunkReader#isSearchable} for a value, mostly without decoding it. */

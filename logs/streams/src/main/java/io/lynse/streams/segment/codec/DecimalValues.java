@@ -1,9 +1,13 @@
 package io.lynse.streams.segment.codec;
 
 import io.lynse.query.source.AsciiSearch;
+import io.lynse.query.source.FieldColumn;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.IntToLongFunction;
+import java.util.function.ToIntFunction;
 
 /**
  * Values that differ mostly in their decimal digits, such as timestamps or {@code /orders/1234}.
@@ -13,7 +17,12 @@ import java.util.BitSet;
  * each value with this shape)}. Numbers of one list are similar, so ascending timestamps take a few
  * bits each.
  */
-final class DecimalValues implements ValueList {
+public final class DecimalValues implements ValueList {
+    /** The low bits of an id hold the digits of a value, and the high bits identify its shape. */
+    public static final int ID_DIGIT_BITS = 50;
+
+    private static final int ID_DIGITS_MAX = 15;
+
     static final int ENCODING = 2;
     private static final int RUN_DIGITS = 18;
 
@@ -96,6 +105,50 @@ final class DecimalValues implements ValueList {
             for (long rest = numbers[shape][run][rank]; rest != 0; rest /= 10)
                 bytes[start + positions[--digit]] = (byte) ('0' + rest % 10);
         }
+    }
+
+    /**
+     * Returns the number that each value spells, without restoring its text. The result is NaN for
+     * a value that {@link ShortDecimals#divisor} does not accept.
+     */
+    public double[] toDoubles() {
+        var divisors = new double[numbers.length];
+        var text = new ByteSink();
+        for (int shape = 0; shape < divisors.length; shape++) {
+            text.truncate(0);
+            shapes.appendShape(shape, text);
+            divisors[shape] = ShortDecimals.divisor(text.array(), text.size());
+        }
+        var doubles = new double[size()];
+        for (int index = 0; index < doubles.length; index++) {
+            int shape = shapes.shapeOf(index);
+            int rank = ranks.length == 0 ? index : ranks[index];
+            double divisor = divisors[shape];
+            doubles[index] = Double.isNaN(divisor) ? divisor : numbers[shape][0][rank] / divisor;
+        }
+        return doubles;
+    }
+
+    /** Returns the {@linkplain FieldColumn#valueIds id} of each index. */
+    public IntToLongFunction ids(ToIntFunction<String> numberOfShape) {
+        var prefixes = new long[numbers.length];
+        return index -> {
+            int shape = shapes.shapeOf(index);
+            if (prefixes[shape] == 0) prefixes[shape] = idPrefix(shape, numberOfShape);
+            if (prefixes[shape] == FieldColumn.NO_ID || numbers[shape].length == 0)
+                return prefixes[shape];
+            return prefixes[shape] | numbers[shape][0][ranks.length == 0 ? index : ranks[index]];
+        };
+    }
+
+    private long idPrefix(int shape, ToIntFunction<String> numberOfShape) {
+        if (shapes.digitPositions(shape).length > ID_DIGITS_MAX) return FieldColumn.NO_ID;
+        var text = new ByteSink();
+        shapes.appendShape(shape, text);
+        long number =
+                numberOfShape.applyAsInt(
+                        new String(text.array(), 0, text.size(), StandardCharsets.ISO_8859_1));
+        return number == 0 ? FieldColumn.NO_ID : number << ID_DIGIT_BITS;
     }
 
     /** Restores only the values whose shape contains the shape of the text. */

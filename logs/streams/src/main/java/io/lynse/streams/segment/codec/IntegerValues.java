@@ -39,6 +39,11 @@ public final class IntegerValues implements ValueList {
         return negative ? -number : number;
     }
 
+    /** Returns all numbers. The caller must not modify the array. */
+    public long[] numbers() {
+        return numbers;
+    }
+
     public long get(int index) {
         return numbers[index];
     }

@@ -32,6 +32,23 @@ public final class ShortDecimals {
         return negative ? -value : value;
     }
 
+    /**
+     * Returns the signed power of ten by which the digits of a JSON number are divided. Returns NaN
+     * if the number is too long for the fast path, or has an exponent.
+     */
+    static double divisor(byte[] bytes, int length) {
+        if (length > LENGTH_MAX) return Double.NaN;
+        boolean negative = bytes[0] == '-';
+        double divisor = negative ? -1 : 1;
+        boolean fraction = false;
+        for (int i = negative ? 1 : 0; i < length; i++) {
+            if (bytes[i] == '.') fraction = true;
+            else if (bytes[i] < '0' || bytes[i] > '9') return Double.NaN;
+            else if (fraction) divisor *= 10;
+        }
+        return divisor;
+    }
+
     private static double parseAny(byte[] bytes, int length) {
         return Double.parseDouble(new String(bytes, 0, length, StandardCharsets.US_ASCII));
     }
