@@ -83,7 +83,6 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <hash4j.version>0.30.0</hash4j.version>
     <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
-    <t-digest.version>3.3</t-digest.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
     <lit-html.version>3.3.2</lit-html.version>
@@ -165,7 +164,6 @@
       <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId><version>${antlr.version}</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
-      <dependency><groupId>com.tdunning</groupId><artifactId>t-digest</artifactId><version>${t-digest.version}</version></dependency>
       <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>${opentelemetry-proto.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>

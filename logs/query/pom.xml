@@ -18,7 +18,6 @@
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <!-- Sketches for distinct counts and percentiles. -->
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
-    <dependency><groupId>com.tdunning</groupId><artifactId>t-digest</artifactId></dependency>
   </dependencies>
 
   <build>
