@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             IndexesBenchCommand.class,
             LogsBenchCommand.class,
             PatternsBench.class,
+            SearchBenchCommand.class,
             TextBench.class,
             HelpCommand.class
         })

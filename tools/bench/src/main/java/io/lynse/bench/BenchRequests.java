@@ -25,8 +25,9 @@ final class BenchRequests {
     /** The number of rows per request. */
     static final int BATCH = 1_000;
 
+    private static final HybridClock CLOCK = new HybridClock(System::currentTimeMillis);
+
     private final Embeddings data;
-    private final HybridClock clock = new HybridClock(System::currentTimeMillis);
 
     BenchRequests(Embeddings data) {
         this.data = data;
@@ -96,10 +97,14 @@ final class BenchRequests {
             vectors[i] = data.rows().row(vectorRows[i]);
             fields.add(data.fields(fieldRows[i]));
         }
-        var batch = new RowBatch(kind, Vectors.of(vectors), ids, FieldBlock.of(fields));
+        return entry(new RowBatch(kind, Vectors.of(vectors), ids, FieldBlock.of(fields)));
+    }
+
+    /** Returns the entry that writes a batch to the benchmark's collection. */
+    static EncodedEntry entry(RowBatch batch) {
         return EncodedEntry.of(
                 EntryType.WRITE_ROWS,
-                Wire.writeRows(BenchNode.COLLECTION, batch, clock.next(), writeId()));
+                Wire.writeRows(BenchNode.COLLECTION, batch, CLOCK.next(), writeId()));
     }
 
     private int count(int from) {
