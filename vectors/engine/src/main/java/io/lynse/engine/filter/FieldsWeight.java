@@ -20,21 +20,29 @@ import java.io.IOException;
  */
 final class FieldsWeight extends ConstantScoreWeight {
 
-    private final SegmentFilter filter;
+    private final @Nullable SegmentFilter filter;
+    private boolean scorerRequested;
     private @Nullable FixedBitSet matches;
 
-    FieldsWeight(String text, SegmentFilter filter) {
+    FieldsWeight(String text, @Nullable SegmentFilter filter) {
         super(new FieldsQuery(text), 1);
         this.filter = filter;
     }
 
+    /** Returns a weight that only finds cached matches. Its own result must not be cached. */
+    static FieldsWeight forLookup(String text) {
+        return new FieldsWeight(text, null);
+    }
+
     /** Returns whether a scorer was requested from this weight, which indicates a cache miss. */
     boolean wasScorerRequested() {
-        return matches != null;
+        return scorerRequested;
     }
 
     @Override
-    public ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
+    public @Nullable ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
+        scorerRequested = true;
+        if (filter == null) return null;
         if (matches == null) matches = filter.matches();
         return ConstantScoreScorerSupplier.fromIterator(
                 new BitSetIterator(matches, matches.cardinality()),

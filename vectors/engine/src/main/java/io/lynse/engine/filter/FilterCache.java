@@ -24,8 +24,10 @@ import org.apache.lucene.search.QueryCachingPolicy;
 import org.apache.lucene.search.Scorable;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.Weight;
+import org.apache.lucene.util.BitDocIdSet;
 import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.RoaringDocIdSet;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,21 +46,33 @@ public final class FilterCache {
     private static final long BYTES_MAX =
             MemoryPlan.ofThisProcess().bytesMax(MemoryUse.FILTER_CACHE);
 
-    private static final QueryCachingPolicy ALWAYS =
-            new QueryCachingPolicy() {
-                @Override
-                public void onUse(Query query) {}
+    /** A longer condition can take too long to parse for {@link #mayBeKnown}. */
+    private static final int SHORT_CONDITION_CHARS = 256;
 
-                @Override
-                public boolean shouldCache(Query query) {
-                    return true;
-                }
-            };
+    /** The bit sets of more rows take too long to fill for {@link #mayBeKnown}. */
+    private static final int SHORT_VIEW_ROWS = 1 << 23;
+
+    /** If one in this many rows matches, a bit set is cached, because it is copied much faster. */
+    private static final int DENSE_DIVISOR = 64;
+
+    private record Policy(boolean caches) implements QueryCachingPolicy {
+
+        static final Policy ALWAYS = new Policy(true);
+        static final Policy NEVER = new Policy(false);
+
+        @Override
+        public void onUse(Query query) {}
+
+        @Override
+        public boolean shouldCache(Query query) {
+            return caches;
+        }
+    }
 
     private final LRUQueryCache cache =
             new LRUQueryCache(CACHED_FILTERS_MAX, BYTES_MAX, _ -> true, 1) {
                 /**
-                 * Always uses a Roaring bitmap. Lucene would allocate a bit per document, because
+                 * Uses a Roaring bitmap for few matches. Lucene would allocate a bit per document, because
                  * it does not know in advance how few match.
                  */
                 @Override
@@ -77,7 +91,11 @@ public final class FilterCache {
                             };
                     scorer.score(collector, null, 0, DocIdSetIterator.NO_MORE_DOCS);
                     RoaringDocIdSet built = selected.build();
-                    return new CacheAndCount(built, built.cardinality());
+                    int count = built.cardinality();
+                    if (count <= documents / DENSE_DIVISOR) return new CacheAndCount(built, count);
+                    var bits = new FixedBitSet(documents);
+                    bits.or(built.iterator());
+                    return new CacheAndCount(new BitDocIdSet(bits, count), count);
                 }
             };
 
@@ -132,6 +150,50 @@ public final class FilterCache {
         return new FilteredRows(view, List.copyOf(selected));
     }
 
+    /** Returns whether {@link #selectIfKnown} is short, and can succeed. */
+    public static boolean mayBeKnown(ReadView view, Condition where) {
+        if (where.text().length() > SHORT_CONDITION_CHARS) return false;
+        long rows = 0;
+        for (ViewPart part : view.parts()) {
+            if (part instanceof MemtableView && part.size() > 0) return false;
+            rows += part.size();
+        }
+        return rows <= SHORT_VIEW_ROWS;
+    }
+
+    /**
+     * Like {@link #select}, but returns null unless the field indexes or the cache know all
+     * matches. It reads no row and builds no index, so it needs no thread of the pool.
+     */
+    public @Nullable FilteredRows selectIfKnown(ReadView view, Condition where, Deadline deadline)
+            throws IOException {
+        Filter filter = Filter.of(where);
+        var selected = new ArrayList<FixedBitSet>();
+        for (ViewPart part : view.parts()) {
+            FixedBitSet known =
+                    switch (part) {
+                        case SegmentView segment -> knownInSegment(segment, filter, deadline);
+                        case MemtableView memtable -> memtable.size() == 0 ? new FixedBitSet(1) : null;
+                    };
+            if (known == null) return null;
+            selected.add(known);
+        }
+        return new FilteredRows(view, List.copyOf(selected));
+    }
+
+    private @Nullable FixedBitSet knownInSegment(
+            SegmentView segment, Filter filter, Deadline deadline) throws IOException {
+        var planned = new SegmentFilter(filter, segment, indexes, deadline);
+        if (planned.isSelective()) return planned.matchesIfCertain();
+        var lookup = FieldsWeight.forLookup(filter.cacheKey());
+        ScorerSupplier found =
+                cache.doCache(lookup, Policy.NEVER).scorerSupplier(segment.reader().getContext());
+        if (lookup.wasScorerRequested()) return null;
+        var selected = new FixedBitSet(segment.reader().maxDoc());
+        if (found != null) selected.or(found.get(Long.MAX_VALUE).iterator());
+        return selected;
+    }
+
     private FixedBitSet selectInSegment(SegmentView segment, Filter filter, Deadline deadline)
             throws IOException {
         var planned = new SegmentFilter(filter, segment, indexes, deadline);
@@ -146,7 +208,7 @@ public final class FilterCache {
         LeafReader reader = segment.reader();
         var selected = new FixedBitSet(reader.maxDoc());
         var fields = new FieldsWeight(filter.cacheKey(), planned);
-        Weight cached = cache.doCache(fields, ALWAYS);
+        Weight cached = cache.doCache(fields, Policy.ALWAYS);
         ScorerSupplier found = cached.scorerSupplier(reader.getContext());
         // Lucene bypasses the cache while another thread writes to it. A second attempt usually
         // hits.

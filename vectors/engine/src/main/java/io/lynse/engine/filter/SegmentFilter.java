@@ -86,6 +86,12 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
         return matches;
     }
 
+    /** Like {@link #matches}, but returns null if the ready indexes do not decide every row. */
+    @Nullable FixedBitSet matchesIfCertain() {
+        IndexPlan.RowBounds bounds = plan.run(segment.size(), deadlineChecker);
+        return bounds.certain().equals(bounds.possible()) ? bounds.certain() : null;
+    }
+
     /** Returns the number of rows whose fields {@link #matches} has read. */
     int evaluatedRows() {
         return evaluatedRows;

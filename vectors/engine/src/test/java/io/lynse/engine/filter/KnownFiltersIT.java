@@ -1,0 +1,67 @@
+package io.lynse.engine.filter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.engine.ScratchRows;
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.field.Fields;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Tests the filters that the calling thread answers. */
+class KnownFiltersIT {
+
+    private static final int ROWS = 2_000;
+    private static final Deadline DEADLINE = Deadline.after(Duration.ofMinutes(10));
+
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @CsvSource({
+        "n = 7, 1",
+        "n < 20, 20",
+        "n < 900, 900",
+        "text LIKE '%7', 200",
+        "text LIKE '%x', 0"
+    })
+    void aFilterIsKnownOnlyAfterItsFirstUseAndUntilAWrite(String text, int matches) throws IOException {
+        List<Fields> fields =
+                IntStream.range(0, ROWS)
+                        .mapToObj(row -> Fields.of(Map.of("n", row, "text", "t" + row)))
+                        .toList();
+        var where = new Condition(text);
+        try (var indexes = new SegmentIndexCache(64 << 20);
+                var rows = new ScratchRows(directory)) {
+            var filters = new FilterCache(indexes);
+            rows.upsert(0, fields, 1);
+            rows.flush();
+            try (ReadView view = rows.view()) {
+                assertThat(FilterCache.mayBeKnown(view, where)).isTrue();
+                assertThat(filters.selectIfKnown(view, where, DEADLINE)).isNull();
+                FilteredRows selected = filters.select(view, where, DEADLINE);
+                long evaluatedRows = filters.evaluatedRows();
+
+                assertThat(selected.size()).isEqualTo(matches);
+                assertThat(filters.selectIfKnown(view, where, DEADLINE)).isEqualTo(selected);
+                assertThat(filters.evaluatedRows()).isEqualTo(evaluatedRows);
+            }
+            rows.upsert(ROWS, fields.subList(0, 10), 2);
+            try (ReadView view = rows.view()) {
+                assertThat(FilterCache.mayBeKnown(view, where)).isFalse();
+                assertThat(filters.selectIfKnown(view, where, DEADLINE)).isNull();
+            }
+        }
+    }
+}
