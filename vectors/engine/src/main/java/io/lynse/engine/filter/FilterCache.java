@@ -72,8 +72,8 @@ public final class FilterCache {
     private final LRUQueryCache cache =
             new LRUQueryCache(CACHED_FILTERS_MAX, BYTES_MAX, _ -> true, 1) {
                 /**
-                 * Uses a Roaring bitmap for few matches. Lucene would allocate a bit per document, because
-                 * it does not know in advance how few match.
+                 * Uses a Roaring bitmap for few matches. Lucene would allocate a bit per document,
+                 * because it does not know in advance how few match.
                  */
                 @Override
                 protected CacheAndCount cacheImpl(BulkScorer scorer, int documents)
@@ -173,7 +173,8 @@ public final class FilterCache {
             FixedBitSet known =
                     switch (part) {
                         case SegmentView segment -> knownInSegment(segment, filter, deadline);
-                        case MemtableView memtable -> memtable.size() == 0 ? new FixedBitSet(1) : null;
+                        case MemtableView memtable ->
+                                memtable.size() == 0 ? new FixedBitSet(1) : null;
                     };
             if (known == null) return null;
             selected.add(known);

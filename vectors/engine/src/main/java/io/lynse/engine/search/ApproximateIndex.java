@@ -36,6 +36,11 @@ public interface ApproximateIndex {
         return part.part().size();
     }
 
+    /** Like {@link #cost}, for the scan that follows if there are no candidates. */
+    default long scanCost(SearchedPart part) {
+        return part.scanCost();
+    }
+
     /**
      * Returns whether the part has, or will soon have, codes that replace its quantized vectors. A
      * scan of such a part does not request them.

@@ -208,7 +208,10 @@ final class ExactSearch {
             int[] candidates =
                     suitable
                             ? codes.candidates(
-                                    part::next, scan.query(), scan.k(), scan.worstAcceptableScore())
+                                    part.batches(),
+                                    scan.query(),
+                                    scan.k(),
+                                    scan.worstAcceptableScore())
                             : null;
             if (candidates == null) {
                 remaining.add(each);

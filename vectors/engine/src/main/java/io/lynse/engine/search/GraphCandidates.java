@@ -1,6 +1,7 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.index.hnsw.GraphSearch;
+import io.lynse.engine.index.hnsw.GraphSegments;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
@@ -16,12 +17,18 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     /** Visiting one graph node takes as long as scanning this many rows. */
     private static final int ROWS_PER_VISIT = 15;
 
+    /** The same for a graph that is loaded with its codes. */
+    private static final int ROWS_PER_CODE_VISIT = 5;
+
+    /** Scanning the code of one selected row takes as long as scanning this many rows. */
+    private static final int ROWS_PER_CODE = 2;
+
     @Override
     public int @Nullable [] candidates(
             SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException {
         int width = width(part, k, beam);
-        if (!usesGraph(part, width)) return null;
+        if (!usesGraph(part, k, width)) return null;
         return GraphSearch.candidates(
                 ((SegmentView) part.part()).reader(), query, width, k, part.bits(), part.size());
     }
@@ -29,10 +36,16 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     @Override
     public long cost(SearchedPart part, int k, int beam) {
         int width = width(part, k, beam);
+        if (!usesGraph(part, k, width)) return scanCost(part);
         int rows = part.part().size();
-        if (!usesGraph(part, width)) return rows;
-        // The fewer rows are accepted, the more nodes the search visits.
-        return (long) Math.min(rows, (double) graphCost(width) * rows / Math.max(1, part.size()));
+        long visits = GraphSearch.expectedVisits(width, k, part.size(), rows);
+        return Math.min(rows, visits * (hasCodes(part) ? ROWS_PER_CODE_VISIT : ROWS_PER_VISIT));
+    }
+
+    @Override
+    public long scanCost(SearchedPart part) {
+        if (!hasCodes(part)) return part.scanCost();
+        return Math.min(part.scanCost(), (long) ROWS_PER_CODE * part.size());
     }
 
     @Override
@@ -45,6 +58,11 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
         return GraphSearch.duplicateTolerance(index.graph().metric(), dimension);
     }
 
+    private boolean hasCodes(SearchedPart part) {
+        return part.part() instanceof SegmentView segment
+                && GraphSegments.codeScanner(segment.reader(), index.graph().metric()) != null;
+    }
+
     private int width(SearchedPart part, int k, int beam) {
         double factor =
                 part.part() instanceof SegmentView segment
@@ -54,10 +72,16 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     }
 
     /** A selective filter makes a scan faster than a graph search. */
-    private boolean usesGraph(SearchedPart part, int width) {
-        return (part.selected() == null || part.size() > graphCost(width))
+    private boolean usesGraph(SearchedPart part, int k, int width) {
+        return (part.selected() == null || !isScanFaster(k, width, part.size(), part.part().size()))
                 && part.part() instanceof SegmentView segment
                 && GraphSearch.hasGraph(segment.reader(), index.graph().metric());
+    }
+
+    /** A short scan is preferred even if it is a little slower, because it is exact. */
+    static boolean isScanFaster(int k, int width, int selectedRows, int rows) {
+        return selectedRows <= graphCost(width)
+                || GraphSearch.isCodeScanFaster(width, k, selectedRows, rows);
     }
 
     static long graphCost(int width) {

@@ -1,6 +1,7 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.index.graph.RowBatches;
 import io.lynse.engine.index.kernels.AcceptRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
@@ -73,6 +74,11 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
         return -1;
     }
 
+    /** Lists the accepted rows. */
+    RowBatches batches() {
+        return new RowBatches(part.size(), selected, isAllLive() ? null : bits());
+    }
+
     /** Returns whether scoring the selected rows individually is faster than a full scan. */
     public boolean isSparse() {
         return selected != null && (long) size * ROWS_PER_SCORE < part.size();
@@ -95,9 +101,7 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
 
     /** Returns the accepted rows, or null if all rows are accepted. */
     public @Nullable Bits bits() {
-        if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) {
-            return null;
-        }
+        if (isAllLive()) return selected;
         return new Bits() {
             @Override
             public boolean get(int row) {
@@ -109,5 +113,9 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
                 return part.size();
             }
         };
+    }
+
+    private boolean isAllLive() {
+        return part instanceof SegmentView segment && segment.isAllLive();
     }
 }

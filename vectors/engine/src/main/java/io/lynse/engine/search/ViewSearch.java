@@ -60,7 +60,8 @@ record ViewSearch(
         double cost = 0;
         for (List<PartScan> pass : passes) {
             SearchedPart part = pass.getFirst().part();
-            cost += (double) part.scanCost() * pass.size() * view.dimension() * componentCost(part);
+            long rows = index == null ? part.scanCost() : index.scanCost(part);
+            cost += (double) rows * pass.size() * view.dimension() * componentCost(part);
         }
         return cost <= SHORT_INDEX_COST;
     }

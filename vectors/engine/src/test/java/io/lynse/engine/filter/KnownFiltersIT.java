@@ -36,7 +36,8 @@ class KnownFiltersIT {
         "text LIKE '%7', 200",
         "text LIKE '%x', 0"
     })
-    void aFilterIsKnownOnlyAfterItsFirstUseAndUntilAWrite(String text, int matches) throws IOException {
+    void aFilterIsKnownOnlyAfterItsFirstUseAndUntilAWrite(String text, int matches)
+            throws IOException {
         List<Fields> fields =
                 IntStream.range(0, ROWS)
                         .mapToObj(row -> Fields.of(Map.of("n", row, "text", "t" + row)))

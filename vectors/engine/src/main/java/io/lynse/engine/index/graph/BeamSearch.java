@@ -97,17 +97,17 @@ final class BeamSearch {
 
     /** Finds the nearest nodes on one level. */
     void search(NodeScorer scorer, int level, int start, int beam) throws IOException {
-        traverse(scorer, level, start, beam, null, Integer.MAX_VALUE, Links.NONE);
+        traverse(scorer, level, start, beam, null, Links.NONE);
     }
 
     /**
      * Finds the nearest accepted nodes on level 0. Other nodes are traversed too.
      *
-     * @return false if the search stopped at the visit limit
+     * @return false if the search gave up
      */
-    boolean searchAll(NodeScorer scorer, int beam, @Nullable Bits accepted, int visitLimit)
+    boolean searchAll(NodeScorer scorer, int beam, @Nullable FilteredTraversal filter)
             throws IOException {
-        return traverse(scorer, 0, descend(scorer, 0), beam, accepted, visitLimit, Links.NONE);
+        return traverse(scorer, 0, descend(scorer, 0), beam, filter, Links.NONE);
     }
 
     /**
@@ -115,7 +115,7 @@ final class BeamSearch {
      * that the search expanded.
      */
     boolean finds(NodeScorer scorer, int target, int beam) throws IOException {
-        return !traverse(scorer, 0, descend(scorer, 0), beam, null, Integer.MAX_VALUE, target);
+        return !traverse(scorer, 0, descend(scorer, 0), beam, null, target);
     }
 
     /** Lets an accepted node compete with the results of the last search, if that missed it. */
@@ -132,14 +132,13 @@ final class BeamSearch {
         return best.get(rank);
     }
 
-    /** Returns false if the traversal stopped early, at the visit limit or at the target. */
+    /** Returns false if the traversal stopped early: it gave up, or reached the target. */
     private boolean traverse(
             NodeScorer scorer,
             int level,
             int start,
             int beam,
-            @Nullable Bits accepted,
-            int visitLimit,
+            @Nullable FilteredTraversal filter,
             int target)
             throws IOException {
         reset();
@@ -149,11 +148,19 @@ final class BeamSearch {
         // Every node is reachable from the entry node, but not from every other node.
         batch[1] = links.entry();
         int count = visit(links.entry()) ? 2 : 1;
+        Bits accepted = filter == null ? null : filter.accepted();
         int steps = 0;
-        while (visitedCount <= visitLimit && (target == Links.NONE || !isVisited(target))) {
+        while (target == Links.NONE || !isVisited(target)) {
             if (++steps % STEPS_PER_CHECKPOINT == 0) ComputePool.checkpoint();
             scorer.distances(batch, count, batchDistances);
             offerBatch(count, accepted);
+            if (filter != null) {
+                if (filter.givesUp(visitedCount, best.size())) return false;
+                int expanded = steps * STEP_NODES;
+                if (filter.narrows(expanded - STEP_NODES, expanded, best.size())) {
+                    best.narrow(filter.narrowBeam());
+                }
+            }
             count = expand(level);
             if (count < 0) return true;
         }

@@ -1,11 +1,9 @@
 package io.lynse.engine.index.graph;
 
 import static jdk.incubator.vector.VectorOperators.ADD;
-import static jdk.incubator.vector.VectorOperators.ASHR;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 
-import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
@@ -41,9 +39,6 @@ final class CodeKernel {
     /** The largest magnitude that two digits represent with either sign. */
     static final int CODE_MAX = 7 * RADIX + 7;
 
-    /** The maximum number of planes in one call. */
-    static final int BATCH = 64;
-
     /** Wider vectors would need more padding. */
     private static final VectorSpecies<Short> SHORTS =
             VectorShape.forBitSize(Math.min(256, VectorShape.preferredShape().vectorBitSize()))
@@ -59,13 +54,21 @@ final class CodeKernel {
 
     private static final int CHUNK_WORDS = LANE_PRODUCTS / 4 * LANES;
 
+    private static final int LANE_BIASES = LANES << 15;
+
     private final int words;
 
-    /** The distance between the weights of two nibbles: the words, padded to pairs of vectors. */
-    private final int stride;
+    /**
+     * {@link #LANES} as a variable. With a constant step, C2 splits the short loop over a plane
+     * into three loops, which costs more than the range checks that it saves.
+     */
+    private final int lanes;
 
-    /** The lane sums of each plane of a call. They are zero between calls. */
-    private final short[] sums = new short[BATCH * LANES];
+    /**
+     * The constant 4 as a variable. C2 moves a constant shift count for shorts into a vector
+     * register before every shift, but a variable count only once.
+     */
+    private final short nibbleBits;
 
     /** The factors of the shifted words, in the order of the components. */
     private final short[] weights;
@@ -75,8 +78,9 @@ final class CodeKernel {
 
     CodeKernel(int paddedDimension) {
         words = paddedDimension / 4;
-        stride = Math.ceilDiv(words, 2 * LANES) * 2 * LANES;
-        weights = new short[4 * stride];
+        lanes = LANES;
+        nibbleBits = 4;
+        weights = new short[4 * words];
         corrections = new short[words];
     }
 
@@ -131,9 +135,9 @@ final class CodeKernel {
             short c = query[2 * words + word];
             short d = query[3 * words + word];
             weights[word] = a;
-            weights[stride + word] = (short) (b - RADIX * a);
-            weights[2 * stride + word] = (short) (c - RADIX * b);
-            weights[3 * stride + word] = (short) (d - RADIX * c);
+            weights[words + word] = (short) (b - RADIX * a);
+            weights[2 * words + word] = (short) (c - RADIX * b);
+            weights[3 * words + word] = (short) (d - RADIX * c);
             int lane = (word & -CHUNK_WORDS) + (word & (LANES - 1));
             corrections[lane] = (short) (corrections[lane] - DIGIT_BIAS * (a + b + c + d));
         }
@@ -153,9 +157,9 @@ final class CodeKernel {
             var c = even.lanewise(LSHR, 8).sub((short) CODE_BIAS);
             var d = odd.lanewise(LSHR, 8).sub((short) CODE_BIAS);
             a.intoArray(weights, word);
-            b.sub(a.lanewise(LSHL, 4)).intoArray(weights, stride + word);
-            c.sub(b.lanewise(LSHL, 4)).intoArray(weights, 2 * stride + word);
-            d.sub(c.lanewise(LSHL, 4)).intoArray(weights, 3 * stride + word);
+            b.sub(a.lanewise(LSHL, 4)).intoArray(weights, words + word);
+            c.sub(b.lanewise(LSHL, 4)).intoArray(weights, 2 * words + word);
+            d.sub(c.lanewise(LSHL, 4)).intoArray(weights, 3 * words + word);
             ShortVector.fromArray(SHORTS, corrections, word & -CHUNK_WORDS)
                     .sub(a.add(b).add(c).add(d).mul((short) DIGIT_BIAS))
                     .intoArray(corrections, word & -CHUNK_WORDS);
@@ -164,48 +168,108 @@ final class CodeKernel {
 
     /**
      * Computes the inner products of the query and the planes at the first {@code count} offsets.
-     * The inner loop runs over the planes, and reads two vectors of each. A loop over the few
-     * vectors of one plane would spend half of its instructions on setting up range checks.
+     * Four planes share each load of the weights and its range check. If fewer than four remain,
+     * the last plane is repeated.
      */
     void dots(MemorySegment rows, long[] offsets, int count, int[] dots) {
+        short shiftB = nibbleBits;
+        short shiftC = (short) (2 * nibbleBits);
+        short shiftD = (short) (3 * nibbleBits);
         Arrays.fill(dots, 0, count, 0);
-        for (int word = 0; word < words; word += 2 * LANES) {
-            // If one vector remains, it is read twice, and the second time has zero weights.
-            long nextBytes = word + LANES < words ? 2L * LANES : 0;
-            var a = ShortVector.fromArray(SHORTS, weights, word);
-            var b = ShortVector.fromArray(SHORTS, weights, stride + word);
-            var c = ShortVector.fromArray(SHORTS, weights, 2 * stride + word);
-            var d = ShortVector.fromArray(SHORTS, weights, 3 * stride + word);
-            var nextA = ShortVector.fromArray(SHORTS, weights, word + LANES);
-            var nextB = ShortVector.fromArray(SHORTS, weights, stride + word + LANES);
-            var nextC = ShortVector.fromArray(SHORTS, weights, 2 * stride + word + LANES);
-            var nextD = ShortVector.fromArray(SHORTS, weights, 3 * stride + word + LANES);
-            for (int i = 0; i < count; i++) {
-                long at = offsets[i] + 2L * word;
-                var digits = ShortVector.fromMemorySegment(SHORTS, rows, at, ORDER);
-                var next = ShortVector.fromMemorySegment(SHORTS, rows, at + nextBytes, ORDER);
-                digits.mul(a)
-                        .add(digits.lanewise(LSHR, 4).mul(b))
-                        .add(digits.lanewise(LSHR, 8).mul(c))
-                        .add(digits.lanewise(LSHR, 12).mul(d))
-                        .add(next.mul(nextA))
-                        .add(next.lanewise(LSHR, 4).mul(nextB))
-                        .add(next.lanewise(LSHR, 8).mul(nextC))
-                        .add(next.lanewise(LSHR, 12).mul(nextD))
-                        .add(ShortVector.fromArray(SHORTS, sums, i * LANES))
-                        .intoArray(sums, i * LANES);
-            }
-            if (word + 2 * LANES < words && (word + 2 * LANES) % CHUNK_WORDS != 0) continue;
-            // A chunk ends here, so its lane sums move to the inner products.
-            var correction = ShortVector.fromArray(SHORTS, corrections, word & -CHUNK_WORDS);
-            for (int i = 0; i < count; i++) {
-                IntVector pairs =
-                        ShortVector.fromArray(SHORTS, sums, i * LANES)
-                                .add(correction)
-                                .reinterpretAsInts();
-                IntVector lower = pairs.lanewise(LSHL, 16).lanewise(ASHR, 16);
-                dots[i] += lower.add(pairs.lanewise(ASHR, 16)).reduceLanes(ADD);
-                ShortVector.zero(SHORTS).intoArray(sums, i * LANES);
+        for (int chunk = 0; chunk < words; chunk += CHUNK_WORDS) {
+            int end = Math.min(words, chunk + CHUNK_WORDS);
+            // The bias makes the lane sums unsigned.
+            var initial = ShortVector.fromArray(SHORTS, corrections, chunk).add(Short.MIN_VALUE);
+            for (int firstIndex = 0; firstIndex < count; firstIndex += 4) {
+                int secondIndex = Math.min(firstIndex + 1, count - 1);
+                int thirdIndex = Math.min(firstIndex + 2, count - 1);
+                int fourthIndex = Math.min(firstIndex + 3, count - 1);
+                long firstOffset = offsets[firstIndex];
+                long secondOffset = offsets[secondIndex];
+                long thirdOffset = offsets[thirdIndex];
+                long fourthOffset = offsets[fourthIndex];
+                var firstSums = initial;
+                var secondSums = initial;
+                var thirdSums = initial;
+                var fourthSums = initial;
+                int word = chunk;
+                do {
+                    long at = 2L * word;
+                    var a = ShortVector.fromArray(SHORTS, weights, word);
+                    var b = ShortVector.fromArray(SHORTS, weights, words + word);
+                    var c = ShortVector.fromArray(SHORTS, weights, 2 * words + word);
+                    var d = ShortVector.fromArray(SHORTS, weights, 3 * words + word);
+                    var first =
+                            ShortVector.fromMemorySegment(SHORTS, rows, firstOffset + at, ORDER);
+                    firstSums =
+                            first.mul(a)
+                                    .add(first.lanewise(LSHR, shiftB).mul(b))
+                                    .add(first.lanewise(LSHR, shiftC).mul(c))
+                                    .add(first.lanewise(LSHR, shiftD).mul(d))
+                                    .add(firstSums);
+                    var second =
+                            ShortVector.fromMemorySegment(SHORTS, rows, secondOffset + at, ORDER);
+                    secondSums =
+                            second.mul(a)
+                                    .add(second.lanewise(LSHR, shiftB).mul(b))
+                                    .add(second.lanewise(LSHR, shiftC).mul(c))
+                                    .add(second.lanewise(LSHR, shiftD).mul(d))
+                                    .add(secondSums);
+                    var third =
+                            ShortVector.fromMemorySegment(SHORTS, rows, thirdOffset + at, ORDER);
+                    thirdSums =
+                            third.mul(a)
+                                    .add(third.lanewise(LSHR, shiftB).mul(b))
+                                    .add(third.lanewise(LSHR, shiftC).mul(c))
+                                    .add(third.lanewise(LSHR, shiftD).mul(d))
+                                    .add(thirdSums);
+                    var fourth =
+                            ShortVector.fromMemorySegment(SHORTS, rows, fourthOffset + at, ORDER);
+                    fourthSums =
+                            fourth.mul(a)
+                                    .add(fourth.lanewise(LSHR, shiftB).mul(b))
+                                    .add(fourth.lanewise(LSHR, shiftC).mul(c))
+                                    .add(fourth.lanewise(LSHR, shiftD).mul(d))
+                                    .add(fourthSums);
+                    word += lanes;
+                } while (word < end);
+                // Each half of a total is the sum of half of the lanes.
+                var firstPairs = firstSums.reinterpretAsInts();
+                long firstTotal =
+                        firstPairs
+                                .and(0xffff)
+                                .add(firstPairs.lanewise(LSHR, 16))
+                                .reinterpretAsLongs()
+                                .reduceLanes(ADD);
+                var secondPairs = secondSums.reinterpretAsInts();
+                long secondTotal =
+                        secondPairs
+                                .and(0xffff)
+                                .add(secondPairs.lanewise(LSHR, 16))
+                                .reinterpretAsLongs()
+                                .reduceLanes(ADD);
+                var thirdPairs = thirdSums.reinterpretAsInts();
+                long thirdTotal =
+                        thirdPairs
+                                .and(0xffff)
+                                .add(thirdPairs.lanewise(LSHR, 16))
+                                .reinterpretAsLongs()
+                                .reduceLanes(ADD);
+                var fourthPairs = fourthSums.reinterpretAsInts();
+                long fourthTotal =
+                        fourthPairs
+                                .and(0xffff)
+                                .add(fourthPairs.lanewise(LSHR, 16))
+                                .reinterpretAsLongs()
+                                .reduceLanes(ADD);
+                int firstDot = dots[firstIndex] + (int) (firstTotal + (firstTotal >> 32));
+                int secondDot = dots[secondIndex] + (int) (secondTotal + (secondTotal >> 32));
+                int thirdDot = dots[thirdIndex] + (int) (thirdTotal + (thirdTotal >> 32));
+                int fourthDot = dots[fourthIndex] + (int) (fourthTotal + (fourthTotal >> 32));
+                dots[firstIndex] = firstDot - LANE_BIASES;
+                dots[secondIndex] = secondDot - LANE_BIASES;
+                dots[thirdIndex] = thirdDot - LANE_BIASES;
+                dots[fourthIndex] = fourthDot - LANE_BIASES;
             }
         }
     }

@@ -8,112 +8,171 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.function.IntUnaryOperator;
 
 /**
  * Narrows an exact search of selected rows with the codes of a graph, because the full vectors may
- * be on disk. The first pass keeps the rows with the lowest bounds for their distance. The second
- * reads their full vectors in that order, until no other row can be among the best k.
+ * be on disk. Each step uses a proven bound, so the result is exact:
+ *
+ * <ol>
+ *   <li>The high four bits of the codes exclude most rows.
+ *   <li>All bits bound the distance of each remaining row from both sides. The k-th smallest upper
+ *       bound so far is the limit by which both steps exclude rows.
+ *   <li>The full vectors are read in the order of their lower bounds, until no other row can be
+ *       among the best k.
+ * </ol>
  */
 public final class CodeScan {
 
-    private static final int BATCH = 64;
+    /** The second step waits for this many rows, so that their cache misses overlap. */
+    private static final int PENDING_MIN = 16;
 
-    /** The first pass keeps this many rows in addition to twice k. */
+    /** The second step keeps this many rows in addition to twice k. */
     private static final int SPARE_ROWS = 512;
 
     /** The effect of float32 rounding on a cosine distance. */
     private static final double COSINE_ROUNDING = 1e-6;
 
-    /** With a norm beyond this factor of 1, a float32 distance can overflow or underflow. */
-    private static final double SAFE_RANGE = 1e15;
-
     private final GraphVectors vectors;
     private final GraphCodes codes;
+    private final CodeScorer scorer;
     private final float[] query;
+    private final int k;
     private final double queryNorm;
     private final double centerNorm;
+    private final int[] pending = new int[PENDING_MIN + RowBatches.CAPACITY];
+    private final float[] estimates = new float[pending.length];
 
-    private CodeScan(GraphVectors vectors, GraphCodes codes, float[] query) {
+    // These heaps hold complemented keys, so they keep the smallest bounds.
+    private final LongHeap lowerBounds;
+    private final LongHeap upperBounds;
+
+    /** A row with a greater distance is not needed. */
+    private float limit;
+
+    private CodeScan(GraphVectors vectors, GraphCodes codes, float[] query, int k, float limit) {
         this.vectors = vectors;
         this.codes = codes;
         this.query = query;
+        this.k = k;
+        this.limit = limit;
+        scorer = new CodeScorer(codes);
         queryNorm = Math.sqrt(GraphCodes.dot(query, query));
         centerNorm = Math.sqrt(GraphCodes.dot(codes.center(), codes.center()));
+        lowerBounds = new LongHeap(capacity(k));
+        upperBounds = new LongHeap(k);
     }
 
     /**
      * Returns rows in ascending order that include the best k and their ties, or null if the codes
      * cannot exclude enough rows.
      *
-     * @param nextRow returns the first selected row at or after its argument, or -1
      * @param worstScore rows with a worse score may be omitted
      */
     public static int @Nullable [] candidates(
-            GraphVectors vectors, IntUnaryOperator nextRow, float[] query, int k, float worstScore)
+            GraphVectors vectors, RowBatches selected, float[] query, int k, float worstScore)
             throws IOException {
         if (vectors.codes() == null) return null;
-        var scan = new CodeScan(vectors, vectors.codes(), query);
-        if (!isSafe(scan.queryNorm)) return null;
         float limit = vectors.metric().higherIsBetter() ? -worstScore : worstScore;
-        int capacity = 2 * k + SPARE_ROWS;
-        int[] rows = scan.rerank(scan.lowestBounds(nextRow, capacity, limit), k);
-        return rows.length == capacity ? null : rows;
+        var scan = new CodeScan(vectors, vectors.codes(), query, k, limit);
+        if (!CodeScorer.isSafe(scan.queryNorm)) return null;
+        int[] rows = scan.rerank(scan.lowestBounds(selected));
+        return rows.length == capacity(k) ? null : rows;
+    }
+
+    private static int capacity(int k) {
+        return 2 * k + SPARE_ROWS;
     }
 
     /** Returns the keys of the rows with the lowest bounds, in ascending order. */
-    private long[] lowestBounds(IntUnaryOperator nextRow, int capacity, float limit)
-            throws IOException {
-        NodeScorer scorer = vectors.newFastScorer();
+    private long[] lowestBounds(RowBatches selected) {
         scorer.fromQuery(query);
-        var lowest = new LongHeap(capacity);
-        var batch = new int[BATCH];
-        var estimates = new float[BATCH];
+        var batch = new int[RowBatches.CAPACITY];
         var pacer = new ScanPacer(query.length);
-        for (int row = nextRow.applyAsInt(0); row >= 0; ) {
-            int count = 0;
-            for (; row >= 0 && count < BATCH; row = nextRow.applyAsInt(row + 1))
-                batch[count++] = row;
+        int pendingCount = 0;
+        for (int count = selected.next(batch); count > 0; count = selected.next(batch)) {
             pacer.spend(count);
-            scorer.distances(batch, count, estimates);
-            for (int i = 0; i < count; i++) {
-                float bound = withRounding(batch[i], scorer.lowerBound(batch[i], estimates[i]));
-                if (!(bound > limit)) lowest.insertWithOverflow(~BeamSearch.key(bound, batch[i]));
-            }
+            pendingCount = addPending(batch, count, pendingCount);
+            if (pendingCount < PENDING_MIN) continue;
+            boundPending(pendingCount);
+            pendingCount = 0;
         }
-        var keys = new long[lowest.size()];
-        for (int i = keys.length - 1; i >= 0; i--) keys[i] = ~lowest.pop();
-        return keys;
+        boundPending(pendingCount);
+        var keys = new long[lowerBounds.size()];
+        int count = 0;
+        for (int i = 1; i <= keys.length; i++) {
+            long key = ~lowerBounds.get(i);
+            if (!(BeamSearch.distance(key) > limit)) keys[count++] = key;
+        }
+        Arrays.sort(keys, 0, count);
+        return Arrays.copyOf(keys, count);
     }
 
-    /**
-     * Lowers a bound by the rounding errors of its terms and of the distance of the full vector.
-     */
-    private float withRounding(int row, float bound) {
-        if (!Float.isFinite(bound) || !isSafe(codes.inverseNorm(row)))
-            return Float.NEGATIVE_INFINITY;
+    /** Appends the rows that the high digits cannot exclude, and returns the new number. */
+    private int addPending(int[] batch, int count, int pendingCount) {
+        double relative = 2 * VectorScorer.RELATIVE_ERROR;
+        double widened = limit + 2 * relative * Math.abs(limit) + Float.MIN_NORMAL;
+        if (vectors.metric() == Metric.IP) {
+            widened += relative * queryNorm * centerNorm;
+            relative *= queryNorm;
+        } else if (vectors.metric() == Metric.COSINE) {
+            widened += COSINE_ROUNDING;
+        }
+        return scorer.retainWithin(batch, count, widened, relative, pending, pendingCount);
+    }
+
+    private void boundPending(int count) {
+        scorer.distances(pending, count, estimates);
+        for (int i = 0; i < count; i++) {
+            int row = pending[i];
+            float lower = lowerBound(row, estimates[i]);
+            if (lower > limit) continue;
+            lowerBounds.insertWithOverflow(~BeamSearch.key(lower, row));
+            upperBounds.insertWithOverflow(~BeamSearch.key(upperBound(row, estimates[i]), row));
+            if (upperBounds.size() == k) {
+                limit = Math.min(limit, BeamSearch.distance(~upperBounds.top()));
+            }
+        }
+    }
+
+    private float lowerBound(int row, float estimate) {
+        float bound = scorer.lowerBound(row, estimate);
+        return isReliable(row, bound)
+                ? (float) (bound - rounding(row, bound))
+                : Float.NEGATIVE_INFINITY;
+    }
+
+    /** The smallest normal float covers a bound that has underflowed. */
+    private float upperBound(int row, float estimate) {
+        float bound = scorer.upperBound(row, estimate);
+        return isReliable(row, bound)
+                ? (float) (bound + rounding(row, bound) + Float.MIN_NORMAL)
+                : Float.POSITIVE_INFINITY;
+    }
+
+    private boolean isReliable(int row, float bound) {
+        return Float.isFinite(bound) && scorer.hasSafeNorm(row);
+    }
+
+    /** Returns the rounding errors of a bound's terms and of the distance of the full vector. */
+    private double rounding(int row, float bound) {
         double radius = codes.radius(row);
         double terms =
                 vectors.metric() == Metric.IP ? queryNorm * (radius + centerNorm) : radius * radius;
         double error = 2 * VectorScorer.RELATIVE_ERROR * (Math.abs(bound) + terms);
-        return (float) (bound - error - (vectors.metric() == Metric.COSINE ? COSINE_ROUNDING : 0));
+        return vectors.metric() == Metric.COSINE ? error + COSINE_ROUNDING : error;
     }
 
-    private int[] rerank(long[] bounds, int k) throws IOException {
-        VectorScorer scorer = vectors.newPreciseScorer();
-        scorer.fromQuery(query);
+    private int[] rerank(long[] bounds) throws IOException {
+        VectorScorer exact = vectors.newPreciseScorer();
+        exact.fromQuery(query);
         var best = new LongHeap(k);
         int count = 0;
         for (; count < bounds.length; count++) {
             if (count >= k && BeamSearch.distance(bounds[count]) > BeamSearch.distance(~best.top()))
                 break;
             int row = BeamSearch.node(bounds[count]);
-            best.insertWithOverflow(~BeamSearch.key(scorer.distance(row), row));
+            best.insertWithOverflow(~BeamSearch.key(exact.distance(row), row));
         }
         return Arrays.stream(bounds, 0, count).mapToInt(BeamSearch::node).sorted().toArray();
-    }
-
-    private static boolean isSafe(double norm) {
-        return norm > 1 / SAFE_RANGE && norm < SAFE_RANGE;
     }
 }

@@ -17,7 +17,11 @@ final class CodeScorer implements NodeScorer {
     /** Codes rank squared distances well if they exceed this multiple of the squared error. */
     private static final double RESOLUTION = 32;
 
-    private static final int BATCH = CodeKernel.BATCH;
+    /** The planes of this many rows stay in the first-level cache. */
+    private static final int BATCH = 64;
+
+    /** With a norm beyond this factor of 1, a float32 distance can overflow or underflow. */
+    private static final double SAFE_RANGE = 1e15;
 
     private final GraphCodes rows;
     private final MemorySegment codes;
@@ -29,6 +33,7 @@ final class CodeScorer implements NodeScorer {
     private final int[] highDots = new int[BATCH];
     private final int[] lowDots = new int[BATCH];
     private final int[] refined = new int[BATCH];
+    private final int[] refinedNodes = new int[BATCH];
     private final int[] oneNode = new int[1];
     private final float[] oneDistance = new float[1];
 
@@ -105,13 +110,66 @@ final class CodeScorer implements NodeScorer {
     /** Follows from the Cauchy-Schwarz inequality for IP, and otherwise the triangle inequality. */
     @Override
     public float lowerBound(int node, float distance) {
-        double error = rows.error(node);
-        if (rows.metric() == Metric.IP) {
-            return (float)
-                    (distance - originRadius * error - originError * (rows.radius(node) + error));
-        }
-        double length = Math.sqrt(Math.max(0, distance) / weight) - error - originError;
+        if (rows.metric() == Metric.IP) return (float) (distance - innerProductError(node));
+        double length = length(distance) - rows.error(node) - originError;
         return length > 0 ? (float) (weight * length * length) : 0;
+    }
+
+    /** Like {@link #lowerBound}, for the upper bound. */
+    float upperBound(int node, float distance) {
+        if (rows.metric() == Metric.IP) return (float) (distance + innerProductError(node));
+        double length = length(distance) + rows.error(node) + originError;
+        return (float) (weight * length * length);
+    }
+
+    /**
+     * Appends the nodes that the high digits cannot prove to be farther from the query than a
+     * limit.
+     *
+     * @param rounding the allowance for rounding, per unit of a row's radius for IP, and otherwise
+     *     of its squared radius
+     * @return the new number of kept nodes
+     */
+    int retainWithin(
+            int[] nodes, int count, double limit, double rounding, int[] kept, int keptCount) {
+        int end = keptCount;
+        for (int from = 0; from < count; from += BATCH) {
+            int length = Math.min(BATCH, count - from);
+            multiplyPlanes(nodes, from, length, 0, highDots);
+            if (rows.metric() == Metric.IP) {
+                for (int i = 0; i < length; i++) {
+                    int node = nodes[from + i];
+                    double score =
+                            dotMax(node, highDots[i])
+                                    + queryAlongCenter * rows.alongCenter(node)
+                                    + innerProductError(node)
+                                    + rounding * rows.radius(node);
+                    if (!(-score > limit && hasSafeNorm(node))) kept[end++] = node;
+                }
+            } else {
+                double reach = Math.sqrt(Math.max(0, limit) / weight) + originError;
+                for (int i = 0; i < length; i++) {
+                    int node = nodes[from + i];
+                    double radius = rows.radius(node);
+                    double squared =
+                            originRadius * originRadius
+                                    + (1 - rounding) * radius * radius
+                                    - 2 * dotMax(node, highDots[i]);
+                    double lengthMax = reach + rows.error(node);
+                    if (!(squared > lengthMax * lengthMax && hasSafeNorm(node))) kept[end++] = node;
+                }
+            }
+        }
+        return end;
+    }
+
+    /** Returns whether the float32 distance of a row's full vector is within the bounds. */
+    boolean hasSafeNorm(int node) {
+        return isSafe(rows.inverseNorm(node));
+    }
+
+    static boolean isSafe(double norm) {
+        return norm > 1 / SAFE_RANGE && norm < SAFE_RANGE;
     }
 
     @Override
@@ -127,48 +185,75 @@ final class CodeScorer implements NodeScorer {
         return distance > (rows.metric() == Metric.IP ? least * weight : least);
     }
 
+    /** The kinds of distance have their own methods, so that the JIT compiles each only once. */
     private void scoreBatch(int[] nodes, int from, int count, float[] distances) {
-        int touched = 0;
-        for (int i = 0; i < count; i++) {
-            offsets[i] = (long) nodes[from + i] * rowBytes;
-            touched += rows.touchFacts(nodes[from + i]);
-        }
-        prefetched = touched;
-        multiplyPlanes(count, highDots);
+        multiplyPlanes(nodes, from, count, 0, highDots);
+        int refinedCount = coarse ? scoreCoarse(nodes, from, count, distances) : refineAll(count);
+        if (refinedCount > 0) refine(nodes, from, refinedCount, distances);
+    }
+
+    /** Returns the number of nodes that need the low digits too. */
+    private int scoreCoarse(int[] nodes, int from, int count, float[] distances) {
         int refinedCount = 0;
         for (int i = 0; i < count; i++) {
             int node = nodes[from + i];
             double dot = originStep * rows.coarseStep(node) * highDots[i];
-            if (coarse && dot < originRadius * rows.coarseProjectionMax(node)) {
+            if (dot < originRadius * rows.coarseProjectionMax(node)) {
                 distances[from + i] = toDistance(node, dot);
             } else {
-                offsets[refinedCount] = offsets[i] + rowBytes / 2;
                 refined[refinedCount++] = i;
             }
         }
-        if (refinedCount == 0) return;
-        multiplyPlanes(refinedCount, lowDots);
+        return refinedCount;
+    }
+
+    private int refineAll(int count) {
+        for (int i = 0; i < count; i++) refined[i] = i;
+        return count;
+    }
+
+    private void refine(int[] nodes, int from, int refinedCount, float[] distances) {
+        for (int low = 0; low < refinedCount; low++) refinedNodes[low] = nodes[from + refined[low]];
+        multiplyPlanes(refinedNodes, 0, refinedCount, rowBytes / 2, lowDots);
         for (int low = 0; low < refinedCount; low++) {
             int i = refined[low];
-            int node = nodes[from + i];
+            int node = refinedNodes[low];
             double dot = (double) CodeKernel.RADIX * highDots[i] + lowDots[low];
             distances[from + i] = toDistance(node, originStep * rows.step(node) * dot);
         }
     }
 
     /**
-     * First loads one byte from each cache line of the planes. Java has no prefetch instruction,
-     * but these loads are independent, so the CPU overlaps their cache misses.
+     * First loads the floats of each row, and one byte from each cache line of its plane. Java has
+     * no prefetch instruction, but these loads are independent, so the CPU overlaps their cache
+     * misses. Three lines per pass keep more misses in flight than one.
+     *
+     * @param plane the offset of the plane in a row
      */
-    private void multiplyPlanes(int count, int[] dots) {
+    private void multiplyPlanes(int[] nodes, int from, int count, int plane, int[] dots) {
         int touched = 0;
-        for (int line = 0; line < rowBytes / 2; line += GraphCodes.CACHE_LINE_BYTES) {
+        int last = rowBytes / 2 - 1;
+        for (int first = 0; first < last; first += 3 * GraphCodes.CACHE_LINE_BYTES) {
+            int second = Math.min(first + GraphCodes.CACHE_LINE_BYTES, last);
+            int third = Math.min(second + GraphCodes.CACHE_LINE_BYTES, last);
             for (int i = 0; i < count; i++) {
-                touched += codes.get(ValueLayout.JAVA_BYTE, offsets[i] + line);
+                int node = nodes[from + i];
+                long offset = (long) node * rowBytes + plane;
+                offsets[i] = offset;
+                touched +=
+                        rows.touchFacts(node)
+                                + codes.get(ValueLayout.JAVA_BYTE, offset + first)
+                                + codes.get(ValueLayout.JAVA_BYTE, offset + second)
+                                + codes.get(ValueLayout.JAVA_BYTE, offset + third);
             }
         }
-        prefetched += touched;
+        prefetched = touched;
         kernel.dots(codes, offsets, count, dots);
+    }
+
+    /** Returns an upper bound for the inner product of the centered origin and all digits. */
+    private double dotMax(int node, int highDot) {
+        return originStep * rows.coarseStep(node) * highDot + originRadius * rows.coarseError(node);
     }
 
     /** Converts the inner product of the centered origin and a centered row. */
@@ -180,6 +265,16 @@ final class CodeScorer implements NodeScorer {
         double radius = rows.radius(node);
         double distance = weight * (originRadius * originRadius + radius * radius - 2 * dot);
         return NodeScorer.rounded(innerProduct ? distance * rows.inverseNorm(node) : distance);
+    }
+
+    private double innerProductError(int node) {
+        double error = rows.error(node);
+        return originRadius * error + originError * (rows.radius(node) + error);
+    }
+
+    /** Converts a distance to the Euclidean distance of the centered vectors. */
+    private double length(float distance) {
+        return distance > 0 ? Math.sqrt(distance / weight) : 0;
     }
 
     /** The cosine distance is half of the squared distance between the normalized vectors. */

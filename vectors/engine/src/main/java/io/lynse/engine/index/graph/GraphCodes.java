@@ -173,6 +173,14 @@ public final class GraphCodes implements AutoCloseable {
         return fact(row, COARSE_PROJECTION_MAX);
     }
 
+    /** Returns an upper bound for the distance of the high digits from the quantized row. */
+    double coarseError(int row) {
+        // By the formula of the limit, the distance is the geometric mean of radius - limit and
+        // 2 * radius / COARSE_RESOLUTION. Their arithmetic mean is close, and needs no square root.
+        // The last term covers rounding.
+        return radius(row) * (0.5 + 1 / COARSE_RESOLUTION + 1e-6) - coarseProjectionMax(row) / 2;
+    }
+
     /**
      * Writes the part of a vector that is orthogonal to the center, and returns its coordinate in
      * the direction of the center. An offset that all vectors share then adds no quantization error

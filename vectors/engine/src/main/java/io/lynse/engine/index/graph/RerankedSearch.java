@@ -77,19 +77,21 @@ final class RerankedSearch {
     /**
      * Finds at least the k nearest nodes of the beam.
      *
-     * @return false if the search reached the visit limit, or if all nodes of the beam are equally
-     *     near. The results would then be arbitrary.
+     * @param visitLimit applies only with a filter
+     * @return false if the search gave up, or if all nodes of the beam are equally near. The
+     *     results would then be arbitrary.
      */
     boolean search(float[] query, int beam, int k, @Nullable Bits accepted, int visitLimit)
             throws IOException {
+        var filter = accepted == null ? null : new FilteredTraversal(accepted, beam, k, visitLimit);
         codes.fromQuery(query);
         vectors.fromQuery(query);
         nearestSoFar = Links.NONE;
         boolean coarse = hasCodes && beam / 2 >= k;
         codes.setCoarse(coarse);
-        if (!traverse(codes, beam, accepted, visitLimit)) return false;
+        if (!traverse(codes, beam, filter)) return false;
         codes.setCoarse(false);
-        if (coarse && !refineBeam(k) && !traverse(codes, beam, accepted, visitLimit)) return false;
+        if (coarse && !refineBeam(k) && !traverse(codes, beam, filter)) return false;
         float meanError = rerank(k);
         int found = traversal.resultCount();
         if (found < RERANKED_MIN) return true;
@@ -99,7 +101,7 @@ final class RerankedSearch {
                 BeamSearch.distance(results[RERANKED_MIN - 1]) - BeamSearch.distance(results[0]);
         if (spread(found / 2) > SPREAD_MIN * meanError && nearestSpread >= meanError) return true;
         nearestSoFar = BeamSearch.node(results[0]);
-        if (!traverse(vectors, beam, accepted, visitLimit)) return false;
+        if (!traverse(vectors, beam, filter)) return false;
         resultCount = traversal.resultCount();
         results = ArrayUtil.grow(results, resultCount);
         System.arraycopy(beamKeys, 0, results, 0, resultCount);
@@ -120,9 +122,9 @@ final class RerankedSearch {
         return vectors.distance(row);
     }
 
-    private boolean traverse(NodeScorer scorer, int beam, @Nullable Bits accepted, int visitLimit)
+    private boolean traverse(NodeScorer scorer, int beam, @Nullable FilteredTraversal filter)
             throws IOException {
-        if (!traversal.searchAll(scorer, beam, accepted, visitLimit)) return false;
+        if (!traversal.searchAll(scorer, beam, filter)) return false;
         if (nearestSoFar != Links.NONE) traversal.include(scorer, nearestSoFar);
         int found = traversal.resultCount();
         beamKeys = ArrayUtil.grow(beamKeys, found);

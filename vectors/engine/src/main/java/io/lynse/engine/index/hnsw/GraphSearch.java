@@ -1,5 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.FilteredTraversal;
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
@@ -44,6 +45,9 @@ public final class GraphSearch {
      */
     private static final int VISIT_LIMIT_FACTOR = 4 * LIVE_DIVISOR;
 
+    /** A visit takes as long as scanning the codes of this many rows. */
+    private static final int CODES_PER_VISIT = 2;
+
     /** An insertion into the sorted beam takes linear time, so a scan replaces a wider beam. */
     private static final int BEAM_MAX = 1 << 15;
 
@@ -52,6 +56,17 @@ public final class GraphSearch {
     /** Returns the approximate number of nodes that an unfiltered search visits. */
     public static long expectedVisits(int beam) {
         return (long) beam * VISITS_PER_CANDIDATE;
+    }
+
+    /** Like {@link #expectedVisits(int)}, if only some rows may be returned. */
+    public static long expectedVisits(int beam, int k, int liveCount, int rows) {
+        double share = (double) Math.max(1, liveCount) / rows;
+        return (long) (FilteredTraversal.expectedExpansions(beam, k, share) * VISITS_PER_CANDIDATE);
+    }
+
+    /** Returns whether scanning the codes of the rows that match a filter is the faster choice. */
+    public static boolean isCodeScanFaster(int beam, int k, int liveCount, int rows) {
+        return liveCount / CODES_PER_VISIT <= expectedVisits(beam, k, liveCount, rows);
     }
 
     /** Returns whether the segment has a graph for this metric. */
@@ -110,7 +125,12 @@ public final class GraphSearch {
             double tolerance = 2 * duplicateTolerance(graph.spec().metric(), query.length);
             var limits =
                     new LoadedGraph.Limits(
-                            beam, k, duplicates.isEmpty() ? 0 : tolerance, visitLimit);
+                            beam,
+                            k,
+                            duplicates.isEmpty() ? 0 : tolerance,
+                            Math.min(
+                                    visitLimit,
+                                    visitsPerScan(beam, k, liveCount, reader.maxDoc())));
             // A loaded graph has no unlinked nodes, so it needs no filter if all rows are live.
             documents = loaded.nearest(query, limits, live == null ? null : accepted, unlinked);
         }
@@ -130,6 +150,15 @@ public final class GraphSearch {
 
     static int visitLimit(int beam) {
         return Math.clamp(expectedVisits(beam) * VISIT_LIMIT_FACTOR, 0, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the visits that take as long as a scan of the live rows. A search that gives up there
+     * takes at most twice as long as the better choice. An ordinary search always has enough.
+     */
+    static int visitsPerScan(int beam, int k, int liveCount, int rows) {
+        long ordinary = 2 * expectedVisits(beam, k, liveCount, rows);
+        return Math.clamp(Math.max(ordinary, liveCount / CODES_PER_VISIT), 0, Integer.MAX_VALUE);
     }
 
     private static int @Nullable [] searchStored(

@@ -2,13 +2,13 @@ package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.CodeScan;
 import io.lynse.engine.index.graph.LoadedGraph;
+import io.lynse.engine.index.graph.RowBatches;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.LeafReader;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.function.IntUnaryOperator;
 
 /** Gives scans access to the graph data of a segment. */
 public final class GraphSegments {
@@ -24,8 +24,7 @@ public final class GraphSegments {
     public interface CodeScanner {
 
         /** See {@link CodeScan#candidates}. */
-        int @Nullable [] candidates(
-                IntUnaryOperator nextRow, float[] query, int k, float worstScore)
+        int @Nullable [] candidates(RowBatches rows, float[] query, int k, float worstScore)
                 throws IOException;
     }
 
@@ -36,7 +35,7 @@ public final class GraphSegments {
         LoadedGraph loaded = graph.loaded();
         if (loaded == null) graph.retryLoad(segment);
         if (loaded == null || loaded.vectors().codes() == null) return null;
-        return (nextRow, query, k, worstScore) ->
-                CodeScan.candidates(loaded.vectors(), nextRow, query, k, worstScore);
+        return (rows, query, k, worstScore) ->
+                CodeScan.candidates(loaded.vectors(), rows, query, k, worstScore);
     }
 }

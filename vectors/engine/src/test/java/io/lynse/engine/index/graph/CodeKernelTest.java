@@ -60,7 +60,7 @@ class CodeKernelTest {
             high += query[i] * CodeKernel.highDigit(row[i]);
             whole += query[i] * row[i];
         }
-        int count = 3;
+        int count = 7;
         var offsets = new long[count];
         for (int i = 1; i < count; i += 2) offsets[i] = row.length / 2;
         var dots = new int[offsets.length];

@@ -6,6 +6,7 @@ import io.lynse.engine.index.Distances;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.FixedBitSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -52,6 +53,8 @@ class CodeScanPropertyTest {
                 Stream.generate(() -> vector(dimension, component)).limit(ROWS).toList();
         var values = FloatVectorValues.fromFloats(rows, dimension);
         int sign = metric.higherIsBetter() ? -1 : 1;
+        var selected = new FixedBitSet(ROWS);
+        evenRows().forEach(selected::set);
         int largest = 0;
         try (GraphCodes codes = GraphCodes.of(values, metric, () -> {})) {
             for (int trial = 0; trial < 4; trial++) {
@@ -64,7 +67,7 @@ class CodeScanPropertyTest {
                 int[] found =
                         CodeScan.candidates(
                                 new GraphVectors(values, metric, codes),
-                                from -> from + from % 2 < ROWS ? from + from % 2 : -1,
+                                new RowBatches(ROWS, selected, null),
                                 query,
                                 K,
                                 worstScore);
