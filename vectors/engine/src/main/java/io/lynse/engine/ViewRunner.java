@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Runs reads on one retained view of a collection, and evaluates their filters. Thread-safe. */
@@ -58,10 +59,21 @@ final class ViewRunner {
         long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE;
         memory.countHeap(parseBytes + bitsetBytes);
         try {
+            FilteredRows known = knownRows(view, where, memory, deadline);
+            if (known != null) return known;
             return runOnPool(view, memory, deadline, () -> filters.select(view, where, deadline));
         } finally {
             memory.uncountHeap(parseBytes);
         }
+    }
+
+    /** Avoids two context switches if the matches of a filter need no evaluation. */
+    private @Nullable FilteredRows knownRows(
+            ReadView view, Condition where, RequestMemory memory, Deadline deadline) {
+        if (!FilterCache.mayBeKnown(view, where)) return null;
+        ReadView.ReadTask<Optional<FilteredRows>> task =
+                () -> Optional.ofNullable(filters.selectIfKnown(view, where, deadline));
+        return pool.invokeShort(memory, deadline, () -> view.runRetained(task)).orElse(null);
     }
 
     /** Parses a filter on the pool. */
