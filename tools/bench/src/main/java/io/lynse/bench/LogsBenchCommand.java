@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -21,6 +22,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +46,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class LogsBenchCommand implements Callable<Integer> {
 
     private static final int CONNECTIONS = 4;
-    private static final int WARM_UP_ROUNDS = 5;
+    private static final int FIRST_ROUNDS = 5;
     private static final Duration WARM_UP_PER_QUERY = Duration.ofSeconds(2);
     private static final double MB = 1e6;
 
@@ -116,6 +118,12 @@ final class LogsBenchCommand implements Callable<Integer> {
     private String streamFields = "service";
 
     @Option(
+            names = "--write-events",
+            paramLabel = "FILE",
+            description = "write the events to a new file as JSON lines, and measure nothing")
+    private @Nullable Path eventsFile;
+
+    @Option(
             names = "--scratch",
             paramLabel = "DIR",
             description =
@@ -157,6 +165,10 @@ final class LogsBenchCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--victorialogs must be a URL such as http://127.0.0.1:9428");
         }
+        if (eventsFile != null) {
+            writeEvents(eventsFile);
+            return 0;
+        }
         String home = System.getProperty("lynse.home");
         if (home == null)
             throw new BenchFailedException("start this benchmark with bin/lynse bench logs");
@@ -181,6 +193,21 @@ final class LogsBenchCommand implements Callable<Integer> {
         if (!json) System.out.println("\n" + table);
         System.out.println(JsonMapper.shared().writeValueAsString(results));
         return 0;
+    }
+
+    private void writeEvents(Path file) {
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+            if (!List.of("--write-events", "--events").contains(option.longestName())) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--write-events cannot be combined with " + option.longestName());
+            }
+        }
+        try {
+            EventBatchFile.write(Files.createFile(file), new GeneratedEvents(events), false);
+        } catch (IOException failure) {
+            throw new BenchFailedException("cannot create " + file + ": " + failure, failure);
+        }
     }
 
     private boolean compressesInput() {
@@ -268,11 +295,7 @@ final class LogsBenchCommand implements Callable<Integer> {
                 "events per second, until searchable, cold");
         for (LogQueryTrial trial : trials) {
             printProgress(trial.description());
-            report(
-                    "first_" + trial.key(),
-                    verifiedMillis(server, trial.rounds().apply(0)),
-                    2,
-                    "ms, first run: " + trial.description());
+            measureFirstRounds(server, trial);
             report(
                     trial.key(),
                     medianMillis(server, trial, Duration.ZERO),
@@ -288,6 +311,20 @@ final class LogsBenchCommand implements Callable<Integer> {
                     2,
                     "ms, median, warm: " + trial.description());
         }
+    }
+
+    private void measureFirstRounds(LogServer server, LogQueryTrial trial) throws IOException {
+        var millis = new double[FIRST_ROUNDS];
+        for (int round = 0; round < FIRST_ROUNDS; round++)
+            millis[round] = verifiedMillis(server, trial.rounds().apply(round));
+        List<BigDecimal> runs = Arrays.stream(millis).mapToObj(each -> round(each, 2)).toList();
+        report("first_" + trial.key(), millis[0], 2, "ms, first run: " + trial.description());
+        report(
+                "first_five_" + trial.key(),
+                Arrays.stream(millis).sum() / FIRST_ROUNDS,
+                2,
+                "ms, mean of the first five runs " + runs + ": " + trial.description());
+        results.put("first_runs_" + trial.key(), runs);
     }
 
     private void measureSecondLoad(LogServer server, EventBatchFile input)
@@ -334,9 +371,8 @@ final class LogsBenchCommand implements Callable<Integer> {
     private double medianMillis(LogServer server, LogQueryTrial trial, Duration warmUp)
             throws IOException {
         long warmUpEnd = System.nanoTime() + warmUp.toNanos();
-        int round = 1; // round 0 is reported as the first run
-        while (round < WARM_UP_ROUNDS || System.nanoTime() < warmUpEnd)
-            verifiedMillis(server, trial.rounds().apply(round++));
+        int round = FIRST_ROUNDS;
+        while (System.nanoTime() < warmUpEnd) verifiedMillis(server, trial.rounds().apply(round++));
         var samples = new Samples();
         for (int i = 0; i < rounds; i++)
             samples.add(verifiedMillis(server, trial.rounds().apply(round++)));
@@ -355,9 +391,13 @@ final class LogsBenchCommand implements Callable<Integer> {
     }
 
     private void report(String key, double value, int decimals, String description) {
-        results.put(key, BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP));
+        results.put(key, round(value, decimals));
         table.append(
                 String.format(Locale.ROOT, "%,14." + decimals + "f  %s%n", value, description));
+    }
+
+    private static BigDecimal round(double value, int decimals) {
+        return BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP);
     }
 
     private void printProgress(String step) {
