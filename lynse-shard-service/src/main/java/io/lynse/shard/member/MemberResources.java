@@ -51,13 +51,12 @@ public final class MemberResources implements AutoCloseable {
     /** Opens a member's engine. Only the first engine runs the JIT warm-up. */
     public Engine openEngine(Path directory, LogSettings log) {
         EngineSettings engine = settings.engine().apply(directory);
-        return Engine.open(
-                engine.toBuilder()
-                        .warmUp(engine.warmUp() && warmUpPending.getAndSet(false))
-                        .build(),
-                engines,
-                log,
-                streams.format());
+        boolean warmsUp = engine.warmUp() && warmUpPending.getAndSet(false);
+        Engine opened =
+                Engine.open(
+                        engine.toBuilder().warmUp(warmsUp).build(), engines, log, streams.format());
+        if (warmsUp) streams.startWarmUp(opened);
+        return opened;
     }
 
     @Override

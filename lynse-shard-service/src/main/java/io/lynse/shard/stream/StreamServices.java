@@ -2,6 +2,7 @@ package io.lynse.shard.stream;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
+import io.lynse.engine.warmup.IdleCpuDetector;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.execution.ShardQueryExecutor;
@@ -17,8 +18,11 @@ import io.lynse.streams.StreamSettings;
 import io.lynse.streams.flush.StreamCounters;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
+import io.lynse.streams.warmup.QueryWarmUp;
 
 import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
 
 /** The stream storage resources and the query executor that all replicas of a process share. */
 public final class StreamServices implements AutoCloseable {
@@ -36,6 +40,7 @@ public final class StreamServices implements AutoCloseable {
     private final @Nullable ObjectStore store;
     private final StreamResources resources;
     private final ShardQueryExecutor executor;
+    private final QueryWarmUp warmUp;
 
     /** Creates services that cannot read remote blocks. */
     public StreamServices(Options options) {
@@ -52,6 +57,11 @@ public final class StreamServices implements AutoCloseable {
         this.store = store;
         resources = new StreamResources(StreamSettings.defaults(options.compression()), cache);
         executor = new ShardQueryExecutor(ShardQuerySettings.defaults(options.cacheBytesMax()));
+        warmUp =
+                new QueryWarmUp(
+                        executor,
+                        options.compression(),
+                        Path.of(System.getProperty("java.io.tmpdir")));
     }
 
     private static SegmentCache newCache(
@@ -80,6 +90,22 @@ public final class StreamServices implements AutoCloseable {
         return new ReplicaStreams(engine, executor, store);
     }
 
+    /**
+     * Warms up log queries in the background once the process has events. If the engine has no
+     * collection, the warm-up starts earlier, as soon as the CPU has spare time. Call this at most
+     * once.
+     */
+    public void startWarmUp(Engine engine) {
+        boolean hasStreams = streamsOf(engine).hasStreams();
+        boolean hasNoVectors = engine.largestCollectionId() == 0;
+        IdleCpuDetector cpu = IdleCpuDetector.ofThisMachine(() -> false);
+        warmUp.startWhen(
+                () ->
+                        hasStreams
+                                || storageCounters().appendedEvents().sum() > 0
+                                || (hasNoVectors && cpu.hasSpareCpu()));
+    }
+
     public StreamCounters storageCounters() {
         return resources.counters();
     }
@@ -99,6 +125,7 @@ public final class StreamServices implements AutoCloseable {
     /** Close the engines first, because their final checkpoints use the flush pool. */
     @Override
     public void close() {
+        warmUp.close();
         executor.close();
         resources.close();
     }

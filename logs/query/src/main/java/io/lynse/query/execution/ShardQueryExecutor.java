@@ -44,7 +44,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     private final MemoryBudget memory;
     private final int pageBytesMax;
     private final ShardResultCache cache;
-    private final SegmentCounts segmentCounts = new SegmentCounts();
+    private final SegmentCounts segmentCounts;
     private final LongAdder requests = new LongAdder();
     private final LongAdder rejectedRequests = new LongAdder();
     private final LongAdder scannedEvents = new LongAdder();
@@ -57,6 +57,25 @@ public final class ShardQueryExecutor implements AutoCloseable {
         pageBytesMax =
                 Math.clamp(settings.memoryBytesMax() / 16, 1, ShardRequest.PageSize.BYTES_MAX);
         cache = new ShardResultCache(settings.cacheBytesMax());
+        segmentCounts = new SegmentCounts();
+    }
+
+    private ShardQueryExecutor(ShardQueryExecutor shared) {
+        requestsMax = shared.requestsMax;
+        admission = new Semaphore(requestsMax);
+        threads = shared.threads;
+        memory = shared.memory;
+        pageBytesMax = shared.pageBytesMax;
+        cache = new ShardResultCache(0);
+        segmentCounts = shared.segmentCounts;
+    }
+
+    /**
+     * Returns an executor whose requests appear neither in the statistics nor in the result cache
+     * of this one. It shares this executor's memory, and is closed with it.
+     */
+    public ShardQueryExecutor unrecorded() {
+        return new ShardQueryExecutor(this);
     }
 
     /**

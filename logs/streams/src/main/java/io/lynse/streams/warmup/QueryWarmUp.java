@@ -1,0 +1,140 @@
+package io.lynse.streams.warmup;
+
+import io.lynse.model.Deadline;
+import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.execution.DistributedQueries;
+import io.lynse.query.execution.ShardQueryExecutor;
+import io.lynse.streams.segment.Compression;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs log queries on a {@link SyntheticStream}, so that the first queries of clients do not wait
+ * for class loading, the linking of lambdas and the interpreter. It reads no replica, and its
+ * queries appear in no metric, cache or log. Thread-safe.
+ */
+public final class QueryWarmUp implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(QueryWarmUp.class);
+
+    /** The JVM compiles a method without loops after 256 calls. */
+    static final int LOOKUPS = 300;
+
+    /** Each runs once, which loads its code. Counts without a filter would be cached. */
+    private static final List<String> OTHER_QUERIES =
+            List.of(
+                    "from main | stats count",
+                    "upstream | head 10",
+                    "upstream | stats count by host",
+                    "level=info | top 10 host",
+                    "level=error | timechart span=1m count",
+                    "* | stats avg(duration), p95(duration) by path");
+
+    private static final long POLL_MILLIS = 200;
+    private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
+    private static final long COORDINATOR_BYTES_MAX = 4 << 20;
+    private static final int ROWS_MAX = 1_000;
+
+    private final ShardQueryExecutor executor;
+    private final Compression compression;
+    private final Path directory;
+
+    // Not an interrupt, which would close the file.
+    private final CountDownLatch stop = new CountDownLatch(1);
+
+    /**
+     * Creates a warm-up that is not started yet.
+     *
+     * @param directory holds a small file while it is written
+     */
+    public QueryWarmUp(ShardQueryExecutor executor, Compression compression, Path directory) {
+        this.executor = executor;
+        this.compression = compression;
+        this.directory = directory;
+    }
+
+    /** Starts a thread that polls the condition, and runs the queries once it is true. */
+    public Thread startWhen(BooleanSupplier isDue) {
+        return Thread.ofPlatform()
+                .daemon()
+                .name("lynse-log-warm-up")
+                .start(() -> awaitAndRun(isDue));
+    }
+
+    private void awaitAndRun(BooleanSupplier isDue) {
+        try {
+            while (!isDue.getAsBoolean()) {
+                if (stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) return;
+            }
+            run();
+        } catch (InterruptedException interrupted) {
+            // Treat an interrupt as a close.
+        } catch (IOException | RuntimeException failure) {
+            // Real queries can take all the memory, and they warm up the code themselves.
+            boolean displaced =
+                    failure instanceof QueryException refused
+                            && (refused.code() == QueryException.Code.TOO_MANY_REQUESTS
+                                    || refused.code() == QueryException.Code.QUERY_MEMORY_EXCEEDED);
+            if (isStopped() || displaced) return;
+            log.atWarn()
+                    .setCause(failure)
+                    .log("warm-up failed; the first log queries will be slower");
+        }
+    }
+
+    /** Runs the queries, and returns the number of events that the lookups found. */
+    long run() throws IOException {
+        try (var stream = SyntheticStream.create(directory, compression)) {
+            List<QueryShard> shards = List.of(new Shard(executor.unrecorded(), stream));
+            var queries = new DistributedQueries(() -> shards, COORDINATOR_BYTES_MAX);
+            for (String text : OTHER_QUERIES) run(queries, text);
+            long found = 0;
+            for (int i = 0; i < LOOKUPS && !isStopped(); i++) {
+                if (i > 0 && i % (LOOKUPS / SyntheticStream.OPENINGS) == 0) stream.reopen();
+                // The prime stride alternates between the memtable, small chunks and the large one.
+                String id = SyntheticStream.id(i * 1_009 % SyntheticStream.EVENTS);
+                found += run(queries, i % 2 == 0 ? "id=" + id : id);
+            }
+            return found;
+        }
+    }
+
+    private static long run(DistributedQueries queries, String text) {
+        var query = new LogQuery(text, Long.MIN_VALUE, Long.MAX_VALUE, false, Instant.now(), true);
+        return queries.run(query, 0, ROWS_MAX, _ -> {}, Deadline.after(QUERY_TIMEOUT)).total();
+    }
+
+    private record Shard(ShardQueryExecutor executor, SyntheticStream stream)
+            implements QueryShard {
+        @Override
+        public String name() {
+            return "warm-up";
+        }
+
+        @Override
+        public byte[] execute(byte[] request, Deadline deadline) {
+            return executor.execute(request, stream, deadline);
+        }
+    }
+
+    private boolean isStopped() {
+        return stop.getCount() == 0;
+    }
+
+    /** Makes the thread end after its current query. */
+    @Override
+    public void close() {
+        stop.countDown();
+    }
+}
