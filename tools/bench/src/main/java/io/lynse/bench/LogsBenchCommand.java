@@ -101,7 +101,7 @@ final class LogsBenchCommand implements Callable<Integer> {
             names = "--remote",
             description =
                     "move the events to the object store, and count the requests and bytes of"
-                        + " queries")
+                            + " queries")
     private boolean remote;
 
     @Option(

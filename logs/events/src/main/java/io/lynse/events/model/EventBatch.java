@@ -159,6 +159,27 @@ public final class EventBatch {
             findValue(event, nameIndex, consumer);
     }
 
+    /** Receives a text, which is a slice of {@link #bytes}. */
+    public interface TextConsumer {
+        void accept(byte[] bytes, int from, int to);
+    }
+
+    /** Passes each raw line to the consumer, and each value that is not a slice of its line. */
+    public void forEachText(TextConsumer consumer) {
+        for (int event = 0; event < count; event++) forEachText(event, consumer);
+    }
+
+    private void forEachText(int event, TextConsumer consumer) {
+        var in = new Reader(eventOffsets[event] + Long.BYTES);
+        consumer.accept(bytes, in.skip(in.varint()), in.position);
+        for (int fields = in.varint(); fields > 0; fields--) {
+            int tag = in.varint();
+            int length = in.varint();
+            if ((tag & IN_RAW) == 0) consumer.accept(bytes, in.skip(length), in.position);
+            else in.varint();
+        }
+    }
+
     public List<String> fieldNames() {
         return List.of(names);
     }

@@ -9,11 +9,20 @@ import java.util.List;
  */
 public final class BatchChunk implements EventChunk {
     /** A batch that is not empty, with the sequence number of its first event. */
-    public record Numbered(long firstSequence, EventBatch batch, EscapeMarker.Cache escapes) {
+    public record Numbered(
+            long firstSequence,
+            EventBatch batch,
+            SubstringFilter filter,
+            EscapeMarker.Cache escapes) {
+        /** Reads the whole batch to build its filter. */
         public Numbered(long firstSequence, EventBatch batch) {
-            this(firstSequence, batch, new EscapeMarker.Cache());
+            this(firstSequence, batch, SubstringFilter.of(batch), new EscapeMarker.Cache());
         }
     }
+
+    /** With these, {@link AnsiFreeChunkReader} presents values that the batch does not store. */
+    private static final List<EscapeMarker> COLOURS =
+            List.of(EscapeMarker.ESC, EscapeMarker.RSYSLOG_ESC);
 
     private final List<Numbered> batches;
     private final int size;
@@ -65,6 +74,17 @@ public final class BatchChunk implements EventChunk {
     @Override
     public long lastSequence() {
         return batches.getLast().firstSequence + batches.getLast().batch.count() - 1;
+    }
+
+    @Override
+    public boolean lacks(RequiredValue value) {
+        return lacks(new RequiredText(value.text(), COLOURS));
+    }
+
+    @Override
+    public boolean lacks(RequiredText text) {
+        for (Numbered each : batches) if (each.filter.mayContain(text.text())) return false;
+        return !text.mayBeHiddenIn(new BatchChunkReader(batches, size));
     }
 
     @Override

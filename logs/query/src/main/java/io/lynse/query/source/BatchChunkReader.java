@@ -177,7 +177,9 @@ final class BatchChunkReader implements ChunkReader {
     public boolean has(EscapeMarker marker) {
         for (int i = 0; i < firstRows.length; i++) {
             int index = i;
-            if (batches.get(index).escapes().has(marker, each -> contains(index, each.text())))
+            BatchChunk.Numbered batch = batches.get(index);
+            if (batch.filter().mayHave(marker)
+                    && batch.escapes().has(marker, each -> contains(index, each.text())))
                 return true;
         }
         return false;

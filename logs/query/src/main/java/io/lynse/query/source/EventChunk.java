@@ -41,6 +41,14 @@ public interface EventChunk {
         return false;
     }
 
+    /**
+     * Returns true only if no row stores the text or has a marker that can hide it. The chunk
+     * probes its filters, and searches no values.
+     */
+    default boolean lacks(RequiredText text) {
+        return false;
+    }
+
     /** Returns null if the chunk is in a memtable, or if it hides deleted events. */
     default @Nullable SegmentKey segmentKey() {
         return null;

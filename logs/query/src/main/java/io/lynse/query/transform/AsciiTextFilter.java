@@ -2,7 +2,9 @@ package io.lynse.query.transform;
 
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
+import io.lynse.query.source.RequiredText;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -38,6 +40,10 @@ final class AsciiTextFilter {
         hiding.add(EscapeMarker.HEX_BYTE);
         if (text.contains("/")) hiding.add(EscapeMarker.SLASH);
         if (text.contains("\"")) hiding.add(EscapeMarker.QUOTE);
+    }
+
+    RequiredText requiredText() {
+        return new RequiredText(text.getBytes(StandardCharsets.US_ASCII), hiding);
     }
 
     /** Clears rows that do not contain the text. Other such rows may remain. */

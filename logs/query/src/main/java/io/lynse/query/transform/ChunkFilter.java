@@ -12,6 +12,7 @@ import io.lynse.query.expression.FieldLookup;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
+import io.lynse.query.source.RequiredText;
 import io.lynse.query.source.RequiredValue;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.DecimalText;
@@ -45,6 +46,11 @@ public final class ChunkFilter {
         default List<RequiredValue> requiredValues() {
             return List.of();
         }
+
+        /** Returns texts without which the step keeps no row. */
+        default List<RequiredText> requiredTexts() {
+            return List.of();
+        }
     }
 
     private record All(List<Step> steps) implements Step {
@@ -59,6 +65,24 @@ public final class ChunkFilter {
         @Override
         public List<RequiredValue> requiredValues() {
             return steps.stream().flatMap(step -> step.requiredValues().stream()).toList();
+        }
+
+        @Override
+        public List<RequiredText> requiredTexts() {
+            return steps.stream().flatMap(step -> step.requiredTexts().stream()).toList();
+        }
+    }
+
+    /** A search that keeps no row without the text. */
+    private record Containing(RequiredText text, Step search) implements Step {
+        @Override
+        public void retain(String stream, ChunkReader reader, BitSet rows) {
+            search.retain(stream, reader, rows);
+        }
+
+        @Override
+        public List<RequiredText> requiredTexts() {
+            return List.of(text);
         }
     }
 
@@ -115,7 +139,13 @@ public final class ChunkFilter {
         var searches = new ArrayList<Step>();
         for (String needle : needles)
             searches.add((_, reader, rows) -> reader.retainContaining(needle, rows));
-        return new ChunkFilter(new All(List.of(any(searches), exact)));
+        Step search =
+                needles.size() == 1
+                        ? new Containing(
+                                new RequiredText(needles.getFirst().getBytes(US_ASCII), List.of()),
+                                searches.getFirst())
+                        : any(searches);
+        return new ChunkFilter(new All(List.of(search, exact)));
     }
 
     /** Returns a filter that keeps the rows that either filter keeps. */
@@ -144,6 +174,11 @@ public final class ChunkFilter {
     /** Returns values without which the filter keeps no row. */
     List<RequiredValue> requiredValues() {
         return root.requiredValues();
+    }
+
+    /** Returns texts without which the filter keeps no row. */
+    List<RequiredText> requiredTexts() {
+        return root.requiredTexts();
     }
 
     /** Clears exactly the rows that the stage drops. */
@@ -203,9 +238,12 @@ public final class ChunkFilter {
         List<AsciiTextFilter> parts = asciiParts(pattern);
         if (parts.size() > 1 || !CaseFolding.isAscii(pattern)) return ifContaining(parts, test);
         if (parts.isEmpty()) return KEEP_ALL;
-        return (stream, reader, rows) ->
-                parts.getFirst()
-                        .retain(reader, rows, uncertain -> test.retain(stream, reader, uncertain));
+        AsciiTextFilter part = parts.getFirst();
+        return new Containing(
+                part.requiredText(),
+                (stream, reader, rows) ->
+                        part.retain(
+                                reader, rows, uncertain -> test.retain(stream, reader, uncertain)));
     }
 
     private static List<AsciiTextFilter> asciiParts(String pattern) {
@@ -220,7 +258,10 @@ public final class ChunkFilter {
     private static Step ifContaining(List<AsciiTextFilter> parts, Step test) {
         var steps = new ArrayList<Step>();
         for (AsciiTextFilter part : parts)
-            steps.add((_, reader, rows) -> part.retainPossible(reader, rows));
+            steps.add(
+                    new Containing(
+                            part.requiredText(),
+                            (_, reader, rows) -> part.retainPossible(reader, rows)));
         steps.add(test);
         return new All(steps);
     }

@@ -4,6 +4,7 @@ import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RequiredText;
 import io.lynse.query.source.RequiredValue;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class EventSelection {
     /** The longest value that the filters require, which is likely to be the rarest. */
     private final @Nullable RequiredValue requiredValue;
 
+    /** The longest text that the filters require. */
+    private final @Nullable RequiredText requiredText;
+
     public EventSelection(List<? extends RowTransform> stages) {
         boolean drops = false;
         for (RowTransform stage : stages) {
@@ -46,11 +50,17 @@ public final class EventSelection {
                         .flatMap(filter -> filter.requiredValues().stream())
                         .max(Comparator.comparingInt(value -> value.text().length))
                         .orElse(null);
+        requiredText =
+                filters.stream()
+                        .flatMap(filter -> filter.requiredTexts().stream())
+                        .max(Comparator.comparingInt(text -> text.text().length))
+                        .orElse(null);
     }
 
     /** Returns true only if {@link #filter} would clear every row of the chunk. */
     public boolean rulesOut(EventChunk chunk) {
-        return requiredValue != null && chunk.lacks(requiredValue);
+        return (requiredValue != null && chunk.lacks(requiredValue))
+                || (requiredText != null && chunk.lacks(requiredText));
     }
 
     /** Returns whether no command can drop a row. */

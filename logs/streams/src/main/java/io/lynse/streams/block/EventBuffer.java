@@ -47,16 +47,18 @@ public final class EventBuffer {
         this.newest = newest;
         EventBatch batch = newest.batch();
         events = older.events + batch.count();
-        heapBytes = older.heapBytes + heapBytesOf(batch);
+        heapBytes = older.heapBytes + heapBytesOf(newest);
         minTimeNanos = Math.min(older.minTimeNanos, batch.minTimeNanos());
         maxTimeNanos = Math.max(older.maxTimeNanos, batch.maxTimeNanos());
     }
 
-    private static long heapBytesOf(EventBatch batch) {
+    private static long heapBytesOf(BatchChunk.Numbered numbered) {
+        EventBatch batch = numbered.batch();
         return BATCH_OVERHEAD_BYTES
                 + (long) FIELD_NAME_BYTES * batch.fieldNameCount()
                 + batch.encodedBytes()
-                + batch.indexBytes();
+                + batch.indexBytes()
+                + numbered.filter().heapBytes();
     }
 
     EventBuffer with(BatchChunk.Numbered batch) {
@@ -92,9 +94,8 @@ public final class EventBuffer {
         int size = 0;
         long bytes = 0;
         for (int index = 0; index < batches.size(); index++) {
-            EventBatch batch = batches.get(index).batch();
-            size += batch.count();
-            bytes += heapBytesOf(batch);
+            size += batches.get(index).batch().count();
+            bytes += heapBytesOf(batches.get(index));
             if (size >= CHUNK_EVENTS || bytes >= CHUNK_HEAP_BYTES || index == batches.size() - 1) {
                 chunks.add(new BatchChunk(batches.subList(start, index + 1)));
                 start = index + 1;

@@ -4,6 +4,7 @@ import io.lynse.query.source.AnsiFreeChunkReader;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RequiredText;
 import io.lynse.query.source.RequiredValue;
 import io.lynse.query.source.SegmentKey;
 
@@ -72,6 +73,14 @@ record SegmentChunk(
             recentFilter.set(filter);
         }
         return filter.rulesOut(file, value.text());
+    }
+
+    @Override
+    public boolean lacks(RequiredText text) {
+        if (!file.readForQuery(() -> WordSearch.rulesOut(this, text.text()))) return false;
+        try (var stored = new SegmentChunkReader(this, () -> {})) {
+            return !text.mayBeHiddenIn(stored);
+        }
     }
 
     @Override

@@ -17,6 +17,41 @@ final class WordSearch {
 
     private WordSearch() {}
 
+    /**
+     * Returns true only if the lower-case text is a word that no line and no value contains. Reads
+     * the directory and pages of filters, but no column.
+     */
+    static boolean rulesOut(SegmentChunk chunk, byte[] text) {
+        if (WordKeys.wordEnd(text, 0) < text.length) return false;
+        FrameReader frames = chunk.file().newFrameReader();
+        ChunkDirectory directory = DirectoryCache.get(chunk, frames);
+        WordIndex words = directory.words();
+        if (words.splitsWords()) return false;
+        if (words.literals().mayContain(text)
+                && mayHaveWord(words, WordIndex.LITERALS, text, frames)) return false;
+        List<ColumnInfo> fields = directory.fields();
+        for (int i = 0; i < fields.size(); i++) {
+            ColumnInfo field = fields.get(i);
+            if (!field.bounds().mayContain(text)) continue;
+            // A text that is as long as the longest value can only be a whole value.
+            boolean possible =
+                    text.length == field.bounds().lengthMax() && field.bloomPages() > 0
+                            ? frames.probeBloomFilter(
+                                    field.bloomOffset(),
+                                    field.bloomPages(),
+                                    EventHash.ofText(text, 0, text.length))
+                            : mayHaveWord(words, i, text, frames);
+            if (possible) return false;
+        }
+        return true;
+    }
+
+    private static boolean mayHaveWord(
+            WordIndex words, int column, byte[] word, FrameReader frames) {
+        WordIndex.WordFilter filter = words.filters().get(column);
+        return filter == null || filter.mayContain(word, 0, word.length, frames);
+    }
+
     /** Returns false only if no literal and no value contains the lower-case word. */
     static boolean mayOccur(ChunkDecoder chunk, byte[] word) {
         List<ColumnInfo> fields = chunk.directory().fields();
