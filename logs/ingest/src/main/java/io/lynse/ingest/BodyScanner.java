@@ -53,15 +53,19 @@ public final class BodyScanner {
     public boolean nextLine() throws IOException {
         if (lineEnd == 0) lineEnd = detectLineEnd();
         while (skipToLine()) {
-            do {
-                position = indexOfNewline();
-            } while (position == end && fill(2 * IngestLimits.LINE_BYTES_MAX));
+            boolean ascii = skipAsciiLine();
+            if (!ascii) {
+                do {
+                    position = indexOfNewline();
+                } while (position == end && fill(2 * IngestLimits.LINE_BYTES_MAX));
+            }
+
             // Concatenated files have a byte-order mark at the start of each file.
             if (!overflowed && startsWithByteOrderMark()) pieceStart += 3;
             var line = new TextSlice(buffer, pieceStart, position - pieceStart).trim();
             trimmedEnd = line.offset() + line.length();
             boolean tooLong = overflowed || line.length() > IngestLimits.LINE_BYTES_MAX;
-            piece = tooLong ? null : line.repair();
+            piece = tooLong ? null : ascii ? line : line.repair();
             if (tooLong || line.length() > 0) return true;
         }
         return false;
@@ -114,6 +118,29 @@ public final class BodyScanner {
             hasInnerReturn |= buffer[i] == '\r' && i + 1 < end;
         }
         return (byte) (hasInnerReturn ? '\r' : '\n');
+    }
+
+    /**
+     * Advances to the first byte that can end the line or is not ASCII, or to the last bytes of the
+     * buffer. Returns whether the line ends there.
+     */
+    private boolean skipAsciiLine() {
+        byte[] bytes = buffer;
+        int i = position;
+        for (int last = end - 2 * Long.BYTES; i <= last; i += 2 * Long.BYTES) {
+            long first = ByteWords.markBelowOrNonAscii(ByteWords.get(bytes, i), '\r' + 1);
+            long second =
+                    ByteWords.markBelowOrNonAscii(ByteWords.get(bytes, i + Long.BYTES), '\r' + 1);
+            if ((first | second) == 0) continue;
+            position =
+                    i
+                            + (first != 0
+                                    ? ByteWords.firstMarked(first)
+                                    : Long.BYTES + ByteWords.firstMarked(second));
+            return bytes[position] == '\n' || bytes[position] == lineEnd;
+        }
+        position = i;
+        return false;
     }
 
     private int indexOfNewline() {

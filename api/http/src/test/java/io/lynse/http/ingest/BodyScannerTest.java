@@ -15,11 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 
 class BodyScannerTest {
     private static final String TEXT = "first é\r\n\r\n \t\n  second 😀 \nthird";
@@ -59,6 +62,42 @@ class BodyScannerTest {
     void aLoneCarriageReturnEndsALineOnlyInABodyWithoutLineFeeds() throws IOException {
         assertThat(lines(utf8("a\rb\r\rc\r"), null, 1)).containsExactly("a", "b", "c");
         assertThat(lines(utf8("a\rb\nc"), null, 1)).containsExactly("a\rb", "c");
+    }
+
+    @Test
+    void everyKindOfByteIsHandledAtEveryPositionOfALine() throws IOException {
+        for (int special : new int[] {0, '\t', '\r', '\r' + 1, 0x7F, 0x80, 0x8A, 0xC3, 0xFF}) {
+            var body = new ByteArrayOutputStream();
+            var expected = new ArrayList<String>();
+            for (int length = 3; length < 40; length++) {
+                for (int at = 1; at < length - 1; at++) {
+                    byte[] line = utf8("x".repeat(length));
+                    line[at] = (byte) special;
+                    for (byte[] each : List.of(utf8("y".repeat(length)), line)) {
+                        body.writeBytes(each);
+                        body.write('\n');
+                        expected.add(
+                                HexFormat.of()
+                                        .formatHex(utf8(new String(each, StandardCharsets.UTF_8))));
+                    }
+                }
+            }
+            var scanner =
+                    new BodyScanner(
+                            new ByteArrayInputStream(body.toByteArray()),
+                            RequestMemory.unbounded());
+            var actual = new ArrayList<String>();
+            while (scanner.nextLine()) {
+                TextSlice line = Objects.requireNonNull(scanner.piece());
+                actual.add(
+                        HexFormat.of()
+                                .formatHex(
+                                        line.bytes(),
+                                        line.offset(),
+                                        line.offset() + line.length()));
+            }
+            assertThat(actual).isEqualTo(expected);
+        }
     }
 
     @Test

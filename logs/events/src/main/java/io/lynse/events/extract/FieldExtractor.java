@@ -4,6 +4,8 @@ import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.ReadableText;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Extracts fields from text. Values are slices of the text wherever they are literal. ANSI escape
  * sequences are removed. If a name repeats, its last value that is not null wins. Fields beyond the
@@ -25,10 +27,19 @@ public final class FieldExtractor {
      * @return false if the text is not one valid JSON object; the event then has no fields
      */
     public static boolean json(byte[] bytes, int offset, int length, LogEvent event) {
+        return json(bytes, offset, length, event, null);
+    }
+
+    static boolean json(
+            byte[] bytes,
+            int offset,
+            int length,
+            LogEvent event,
+            JsonFlattener.@Nullable FieldListener listener) {
         var json = new JsonCursor(bytes, offset, length);
         if (json.peek() != JsonCursor.Kind.OBJECT) return false;
         try {
-            new JsonFlattener(json, event).readObject(0);
+            new JsonFlattener(json, event, listener).readObject(0);
             json.expectEnd();
             return true;
         } catch (JsonSyntaxException invalid) {

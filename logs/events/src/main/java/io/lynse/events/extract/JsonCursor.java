@@ -47,6 +47,12 @@ public final class JsonCursor {
     private boolean mayHaveAnsi;
 
     public JsonCursor(byte[] input, int offset, int length) {
+        this(input, offset, length, 0);
+    }
+
+    /** Creates a cursor for a value inside {@code depth} objects. */
+    JsonCursor(byte[] input, int offset, int length, int depth) {
+        this.depth = depth;
         this.input = input;
         start = offset;
         end = offset + length;
@@ -142,6 +148,16 @@ public final class JsonCursor {
     /** Returns the text as a shared string, for names that repeat. */
     public String name() {
         return FieldNameCache.get(text, textOffset, textLength);
+    }
+
+    /** Returns the index of the next byte in the input array. */
+    int position() {
+        return position;
+    }
+
+    /** Returns the number of open objects and arrays. */
+    int depth() {
+        return depth;
     }
 
     /** Removes ANSI escape sequences from the text of a name or a string. */
@@ -245,10 +261,37 @@ public final class JsonCursor {
         if (position == from) throw expected("a value");
     }
 
+    /**
+     * Returns the end of the number at {@code from} if it has only 1 to 18 digits and no leading
+     * zero. Otherwise returns -1.
+     */
+    static int plainIntegerEnd(byte[] input, int from, int end) {
+        int at = from;
+        while (at < end && input[at] >= '0' && input[at] <= '9') at++;
+        int digits = at - from;
+        if (digits == 0 || digits > DIGITS_ALWAYS_LONG || (digits > 1 && input[from] == '0'))
+            return -1;
+        return at < end && (input[at] == '.' || input[at] == 'e' || input[at] == 'E') ? -1 : at;
+    }
+
     private void readString() {
         expect('"');
-        int from = position;
-        for (int at = from; at < end && at <= input.length - Long.BYTES; at += Long.BYTES) {
+        int stop = plainStringEnd(input, position, end);
+        if (stop < 0) {
+            readStringByBytes();
+        } else {
+            setText(input, position, stop - position);
+            position = stop + 1;
+        }
+    }
+
+    /**
+     * Returns the position of the quote that closes the text at {@code from}, or -1 if the text
+     * needs {@link #readStringByBytes}.
+     */
+    static int plainStringEnd(byte[] input, int from, int end) {
+        int limit = Math.min(end, input.length - Long.BYTES + 1);
+        for (int at = from; at < limit; at += Long.BYTES) {
             long word = ByteWords.get(input, at);
             // The first test marks a quote, and the '#' that starts rsyslog's spelling of ESC.
             long marks =
@@ -257,12 +300,9 @@ public final class JsonCursor {
                             | ByteWords.markBelow(word, ' ');
             if (marks == 0) continue;
             int stop = at + ByteWords.firstMarked(marks);
-            if (stop >= end || input[stop] != '"') break;
-            setText(input, from, stop - from);
-            position = stop + 1;
-            return;
+            return stop < end && input[stop] == '"' ? stop : -1;
         }
-        readStringByBytes();
+        return -1;
     }
 
     /**

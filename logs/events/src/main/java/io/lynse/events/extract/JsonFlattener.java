@@ -3,16 +3,26 @@ package io.lynse.events.extract;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 
+import org.jspecify.annotations.Nullable;
+
 /** Converts a JSON object to fields, and joins nested names with dots. */
 final class JsonFlattener {
     private static final byte[] NO_PATH = new byte[0];
 
+    /** Observes the fields after they are set. */
+    interface FieldListener {
+        /** Receives the range of the value's JSON text, and the number of objects around it. */
+        void onField(String name, int depth, int valueStart, int valueEnd);
+    }
+
     private final JsonCursor json;
+    private final @Nullable FieldListener listener;
     private final LogEvent event;
     private byte[] path = NO_PATH;
 
-    JsonFlattener(JsonCursor json, LogEvent event) {
+    JsonFlattener(JsonCursor json, LogEvent event, @Nullable FieldListener listener) {
         this.json = json;
+        this.listener = listener;
         this.event = event;
     }
 
@@ -34,10 +44,13 @@ final class JsonFlattener {
                         prefix == 0
                                 ? json.name()
                                 : FieldNameCache.get(appendName(prefix), 0, length);
+                int valueStart = json.position();
                 FieldType type = json.readValue();
                 json.removeAnsi();
                 FieldExtractor.put(
                         event, name, type, json.textBytes(), json.textOffset(), json.textLength());
+                if (listener != null)
+                    listener.onField(name, json.depth(), valueStart, json.position());
             }
         }
     }

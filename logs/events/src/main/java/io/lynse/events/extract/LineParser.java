@@ -35,6 +35,7 @@ public final class LineParser {
     private final FieldTimes fieldTimes;
     private final AccessLogFields accessLog;
     private final LineHeader header = new LineHeader();
+    private final JsonLayouts layouts = new JsonLayouts();
     private final @Nullable LogEvent[] innerEvents = new LogEvent[NESTING_MAX];
 
     /** Whether the last time is the line's own timestamp and names its zone. */
@@ -88,9 +89,9 @@ public final class LineParser {
         return unreadable;
     }
 
-    /** Returns the number of fields that the parser keeps for the lines inside a line. */
+    /** Returns the number of fields that the parser keeps for layouts and for inner lines. */
     public int fieldCapacity() {
-        int fields = 0;
+        int fields = layouts.fieldCapacity();
         for (LogEvent inner : innerEvents) fields += inner == null ? 0 : inner.fieldCapacity();
         return fields;
     }
@@ -141,7 +142,7 @@ public final class LineParser {
         byte[] text = event.rawBytes();
         int offset = event.rawOffset();
         int length = event.rawLength();
-        if (FieldExtractor.json(text, offset, length, event)) return readDocument(event, depth);
+        if (layouts.extract(text, offset, length, event)) return readDocument(event, depth);
         if (!ReadableText.hasAnsi(text, offset, length))
             return readText(event, text, offset, offset + length, depth);
         byte[] visible = ReadableText.withoutAnsi(text, offset, length);

@@ -70,6 +70,11 @@ public final class ByteWords {
         return (word - asciiCharacter * EACH_BYTE) & ~word & HIGH_BITS;
     }
 
+    /** Marks the first byte that is less than the ASCII character, or is not ASCII. */
+    public static long markBelowOrNonAscii(long word, int asciiCharacter) {
+        return ((word - asciiCharacter * EACH_BYTE) | word) & HIGH_BITS;
+    }
+
     /** Returns the index of the first marked byte, or 8 if there is none. */
     public static int firstMarked(long marks) {
         return Long.numberOfTrailingZeros(marks) >>> 3;

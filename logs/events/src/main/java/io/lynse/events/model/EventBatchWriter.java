@@ -32,9 +32,44 @@ public final class EventBatchWriter {
         events.putVarint(event.rawLength());
         events.put(event.rawBytes(), event.rawOffset(), event.rawLength());
         events.putVarint(event.fieldCount());
-        for (int i = 0; i < event.fieldCount(); i++) addField(event, i);
+        for (int i = addSlices(event, 0); i < event.fieldCount(); i = addSlices(event, i + 1))
+            addField(event, i);
         count++;
         return this;
+    }
+
+    /**
+     * Adds fields from a position on, as long as they are slices of the raw line, have the names of
+     * the previous event, take at most four bytes, and fit in the block. Each such field is one
+     * store.
+     *
+     * @return the position of the first field that was not added
+     */
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    private int addSlices(LogEvent event, int from) {
+        byte[] block = events.bytes;
+        int size = events.size;
+        int end = Math.min(event.fieldCount(), RECENT_NAMES_MAX);
+        int position = from;
+        for (; position < end && size <= block.length - 3 * VARINT_BYTES_MAX; position++) {
+            LogEvent.Field field = event.field(position);
+            int offset = event.offsetInRaw(field);
+            int length = field.length();
+            int tag =
+                    (recentIndexes[position] << EventBatch.TAG_BITS)
+                            | EventBatch.IN_RAW
+                            | field.type().code();
+            if (recentNames[position] != field.name()
+                    || (tag | length) >>> 7 != 0
+                    || offset >>> 14 != 0) break;
+            // If the offset takes one byte, the next write overwrites its second byte.
+            int continues = (0x7F - offset) >>> 31;
+            int offsetVarint = (offset & 0x7F) | (continues << 7) | ((offset >>> 7) << 8);
+            ByteWords.set(block, size, tag | (length << 8) | (offsetVarint << 16));
+            size += 3 + continues;
+        }
+        events.size = size;
+        return position;
     }
 
     private void addField(LogEvent event, int position) {

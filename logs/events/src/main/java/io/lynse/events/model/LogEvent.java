@@ -74,6 +74,9 @@ public final class LogEvent {
     /** Has the bit {@code nameHash % 64} of each field, so most absent names need no search. */
     private long nameFilter;
 
+    /** Is the same for the next six bits of each hash. */
+    private long secondNameFilter;
+
     private long timeNanos;
     private byte[] raw = NO_BYTES;
     private int rawOffset;
@@ -88,6 +91,7 @@ public final class LogEvent {
         usedFields = fieldCount;
         fieldCount = 0;
         nameFilter = 0;
+        secondNameFilter = 0;
         if (!byName.isEmpty()) byName.clear();
         return this;
     }
@@ -123,8 +127,8 @@ public final class LogEvent {
         return set(name, type, bytes, 0, bytes.length);
     }
 
-    /** Adds a field whose name is known to be unused. */
-    void add(String name, FieldType type, byte[] bytes, int offset, int length) {
+    /** Adds a field without a search. The event must have no field with this name. */
+    public void add(String name, FieldType type, byte[] bytes, int offset, int length) {
         assign(newField(name), type, bytes, offset, length);
     }
 
@@ -156,6 +160,7 @@ public final class LogEvent {
             field.nameHash = name.hashCode();
         }
         nameFilter |= 1L << field.nameHash;
+        secondNameFilter |= 1L << (field.nameHash >>> 6);
         return field;
     }
 
@@ -174,7 +179,8 @@ public final class LogEvent {
 
     public @Nullable Field find(String name) {
         int hash = name.hashCode();
-        return (nameFilter & (1L << hash)) == 0 ? null : search(name, hash);
+        long present = (nameFilter >>> hash) & (secondNameFilter >>> (hash >>> 6)) & 1;
+        return present == 0 ? null : search(name, hash);
     }
 
     private @Nullable Field search(String name, int hash) {

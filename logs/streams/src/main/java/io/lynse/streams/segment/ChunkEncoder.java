@@ -1,5 +1,7 @@
 package io.lynse.streams.segment;
 
+import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventRun;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.Checksums;
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -34,6 +37,12 @@ final class ChunkEncoder {
     private final Map<String, ColumnEncoder> columns = new LinkedHashMap<>();
     private final ByteSink template = new ByteSink();
 
+    /** The columns of the previous chunk whose arrays the first event can take over. */
+    private final Map<String, ColumnEncoder> reusable = new HashMap<>();
+
+    /** Scratch space for the content of one frame. */
+    private ByteSink content = new ByteSink();
+
     /** The columns of the previous event's fields, which the next event usually repeats. */
     private ColumnEncoder[] eventColumns = new ColumnEncoder[0];
 
@@ -41,21 +50,38 @@ final class ChunkEncoder {
     private @Nullable String[] eventNames = new String[0];
 
     /** The template of the previous event, if the event before it had the same one. */
-    private @Nullable RowTemplate recentTemplate;
+    private @Nullable TemplateMatcher recentTemplate;
 
     private long[] holes = new long[0];
     private long[] times = new long[16];
     private long[] sequences = new long[16];
+    private long[] lineHashes = new long[16];
     private int count;
     private long minTimeNanos = Long.MAX_VALUE;
     private long maxTimeNanos = Long.MIN_VALUE;
     private long rawBytes;
     private long inputBytes;
-    private long eventHash;
 
     /** Returns whether a chunk is less than half full, so that a merge should encode it again. */
     static boolean isSmall(ChunkEntry chunk) {
         return chunk.events() < EVENTS_MAX / 2 && chunk.inputBytes() < INPUT_BYTES_MAX / 2;
+    }
+
+    /**
+     * Returns an empty encoder that takes over the arrays of this one, which must not be used
+     * again.
+     */
+    ChunkEncoder next() {
+        var next = new ChunkEncoder();
+        columns.forEach(
+                (name, column) -> {
+                    if (column.isWorthReusing(count)) next.reusable.put(name, column);
+                });
+        next.content = content;
+        next.times = times;
+        next.sequences = sequences;
+        next.lineHashes = lineHashes;
+        return next;
     }
 
     boolean isEmpty() {
@@ -71,36 +97,89 @@ final class ChunkEncoder {
     }
 
     void add(long sequence, LogEvent event) {
-        if (count == times.length) {
-            times = Arrays.copyOf(times, 2 * count);
-            sequences = Arrays.copyOf(sequences, 2 * count);
-        }
+
         if (event.fieldCount() > eventColumns.length) {
             eventColumns = Arrays.copyOf(eventColumns, event.fieldCount());
             eventNames = Arrays.copyOf(eventNames, event.fieldCount());
             holes = new long[event.fieldCount()];
         }
-        long fieldsHash = 0;
         for (int i = 0; i < event.fieldCount(); i++) {
             LogEvent.Field field = event.field(i);
-            ColumnEncoder column = column(i, field.name());
-            long textHash =
-                    column.add(count, field.type(), field.bytes(), field.offset(), field.length());
-            fieldsHash += EventHash.ofField(column.nameHash(), field.type(), textHash);
+            column(i, field.name())
+                    .add(count, field.type(), field.bytes(), field.offset(), field.length());
+
             if (event.offsetInRaw(field) < 0) inputBytes += field.length() + 1;
         }
+        if (count == 0) reusable.clear();
         addTemplate(event);
-        times[count] = event.timeNanos();
-        minTimeNanos = Math.min(minTimeNanos, event.timeNanos());
-        maxTimeNanos = Math.max(maxTimeNanos, event.timeNanos());
+        addLine(
+                sequence,
+                event.timeNanos(),
+                event.rawBytes(),
+                event.rawOffset(),
+                event.rawLength());
+    }
+
+    /**
+     * Adds the events of a batch from the index {@code from}, as long as they have the template of
+     * the event before them, which must have been added last. The result is that of {@link #add},
+     * but one column is filled at a time, which makes the branches predictable.
+     *
+     * @param run scratch space
+     * @return the index of the first event that was not added
+     */
+    int addRepeats(EventBatch batch, int from, EventRun run) {
+        TemplateMatcher matcher = recentTemplate;
+        if (matcher == null || from == batch.count() || !run.startAfter(batch, from - 1))
+            return from;
+        int next = from;
+        int events;
+        do {
+            events = addLines(batch, next, run, matcher);
+            for (int field = 0; events > 0 && field < run.fieldCount(); field++)
+                eventColumns[field].addRun(run, field, events);
+            next += events;
+        } while (events == EventRun.EVENTS_MAX);
+        return next;
+    }
+
+    /** Reads one run, and adds its events without their fields. Returns their number. */
+    private int addLines(EventBatch batch, int from, EventRun run, TemplateMatcher matcher) {
+        int eventsMax = Math.min(EventRun.EVENTS_MAX, batch.count() - from);
+        for (int row = 0; row < eventsMax; row++) {
+            long sequence = sequences[count - 1] + 1;
+            if (!accepts(sequence)
+                    || !run.read(batch, from + row, row)
+                    || !matcher.matches(run, row)) return row;
+            inputBytes += run.bytesOutsideRaw();
+            templates.repeat(count);
+            addLine(
+                    sequence,
+                    batch.timeNanos(from + row),
+                    run.bytes(),
+                    run.rawOffset(),
+                    run.rawLength());
+        }
+        return eventsMax;
+    }
+
+    private void addLine(long sequence, long timeNanos, byte[] raw, int offset, int length) {
+        if (count == times.length) {
+            times = Arrays.copyOf(times, 2 * count);
+            sequences = Arrays.copyOf(sequences, 2 * count);
+            lineHashes = Arrays.copyOf(lineHashes, 2 * count);
+        }
+        lineHashes[count] = EventHash.ofLine(sequence, timeNanos, raw, offset, length);
+        times[count] = timeNanos;
+        minTimeNanos = Math.min(minTimeNanos, timeNanos);
+        maxTimeNanos = Math.max(maxTimeNanos, timeNanos);
         sequences[count++] = sequence;
-        rawBytes += event.rawLength();
-        inputBytes += event.rawLength();
-        eventHash += EventHash.of(sequence, event, fieldsHash);
+        rawBytes += length;
+        inputBytes += length;
     }
 
     private void addTemplate(LogEvent event) {
-        if (recentTemplate != null && recentTemplate.describes(event, eventColumns)) {
+        if (recentTemplate != null && recentTemplate.matches(event, eventColumns)) {
             templates.repeat(count);
             return;
         }
@@ -110,7 +189,7 @@ final class ChunkEncoder {
         // Decoding a template pays off only in a run of events that share it.
         if (!templates.endsWithRepeat()) recentTemplate = null;
         else if (recentTemplate == null)
-            recentTemplate = new RowTemplate(Arrays.copyOf(template.array(), template.size()));
+            recentTemplate = new TemplateMatcher(new RowTemplate(template.array()));
     }
 
     @SuppressWarnings("ReferenceEquality") // only a shortcut
@@ -121,7 +200,9 @@ final class ChunkEncoder {
     private ColumnEncoder findColumn(int position, String name) {
         ColumnEncoder column = columns.get(name);
         if (column == null) {
-            column = new ColumnEncoder(name, columns.size());
+            column = reusable.remove(name);
+            if (column == null) column = new ColumnEncoder(name, columns.size());
+            else column.clear(columns.size());
             columns.put(name, column);
             inputBytes += COLUMN_BYTES + name.length();
         }
@@ -135,11 +216,12 @@ final class ChunkEncoder {
         out.truncate(0);
         int timesBytes = frames.write(encodeTimes(), out);
         int sequencesBytes = frames.write(encodeSequences(), out);
-        ColumnInfo templateInfo =
-                templates.writeTo(out, frames, count, /* searchedByValue= */ false);
+        ColumnInfo templateInfo = templates.writeTemplates(out, content, frames);
         var fields = new ArrayList<ColumnInfo>();
+        var fieldHashes = new long[count];
         for (ColumnEncoder column : columns.values())
-            fields.add(column.writeTo(out, frames, count, /* searchedByValue= */ true));
+            fields.add(column.writeField(out, content, frames, fieldHashes));
+
         var words = new WordIndex.Builder(out);
         words.addTemplates(templates.dictionary(), templateInfo.valuesBytes());
         for (ColumnEncoder column : columns.values())
@@ -163,7 +245,14 @@ final class ChunkEncoder {
                 maxTimeNanos,
                 sequences[0],
                 sequences[count - 1],
-                eventHash);
+                eventHash(fieldHashes));
+    }
+
+    private long eventHash(long[] fieldHashes) {
+        long sum = 0;
+        for (int row = 0; row < count; row++)
+            sum += EventHash.of(lineHashes[row], fieldHashes[row]);
+        return sum;
     }
 
     /** The scale is the largest power of ten, up to a second, that divides all offsets. */

@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import io.lynse.events.model.EventRun;
 import io.lynse.events.model.FieldType;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.FieldSummary;
@@ -9,6 +10,8 @@ import io.lynse.streams.segment.codec.BytesDictionary;
 import io.lynse.streams.segment.codec.PackedLongs;
 import io.lynse.streams.segment.codec.ValueBounds;
 import io.lynse.streams.segment.codec.ValueList;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +28,7 @@ final class ColumnEncoder {
 
     private final String name;
     private final long nameHash;
-    private final int index;
+
     private final BytesDictionary dictionary = new BytesDictionary();
     private final int[] rowsOfType = new int[TYPE_COUNT];
 
@@ -33,6 +36,7 @@ final class ColumnEncoder {
     private int[] rows = {};
 
     private int[] ids = new int[2];
+    private int index;
     private int lastRow = -1;
     private int count;
 
@@ -42,8 +46,19 @@ final class ColumnEncoder {
         nameHash = EventHash.ofName(name);
     }
 
-    long nameHash() {
-        return nameHash;
+    /** Returns whether every row has the column, and its arrays are not oversized. */
+    boolean isWorthReusing(int chunkRows) {
+        return count == chunkRows && ids.length <= 4 * count && dictionary.isCompact();
+    }
+
+    /** Empties the column for another chunk, and keeps its arrays. */
+    void clear(int newIndex) {
+        index = newIndex;
+        dictionary.clear();
+        Arrays.fill(rowsOfType, 0);
+        rows = new int[0];
+        lastRow = -1;
+        count = 0;
     }
 
     BytesDictionary dictionary() {
@@ -54,17 +69,30 @@ final class ColumnEncoder {
         return index;
     }
 
-    /** Adds the value of a row after the previous one, and returns the hash of its text. */
-    long add(int row, FieldType type, byte[] bytes, int offset, int length) {
+    /** Adds the value of a row after the previous one. */
+    void add(int row, FieldType type, byte[] bytes, int offset, int length) {
         if (lastRow == row)
             throw new IllegalArgumentException("an event has two fields named " + name);
         lastRow = row;
         if (count == ids.length) ids = Arrays.copyOf(ids, 4 * count);
-        if (row != count) recordRow(row);
-        long hash = EventHash.ofText(bytes, offset, length);
-        ids[count++] = dictionary.add(bytes, offset, length, type.code(), hash);
+        if (row != count) recordRow(count, row);
+        ids[count++] = dictionary.add(bytes, offset, length, type.code());
         rowsOfType[type.code()]++;
-        return hash;
+    }
+
+    /** Adds a field of the first events of a run. They follow the row that was added last. */
+    void addRun(EventRun run, int field, int events) {
+        if (count + events > ids.length) ids = Arrays.copyOf(ids, 4 * Math.max(count, events));
+        if (lastRow != count - 1) {
+            for (int i = 0; i < events; i++) recordRow(count + i, lastRow + 1 + i);
+        }
+        int tag = run.type(field).code();
+        byte[] bytes = run.bytes();
+        for (int i = 0; i < events; i++)
+            ids[count + i] = dictionary.add(bytes, run.offset(i, field), run.length(i, field), tag);
+        rowsOfType[tag] += events;
+        lastRow += events;
+        count += events;
     }
 
     /** Adds the previous value again, in a column that every row has. */
@@ -80,23 +108,49 @@ final class ColumnEncoder {
         return count > 1 && ids[count - 1] == ids[count - 2];
     }
 
-    private void recordRow(int row) {
+    private void recordRow(int position, int row) {
         if (rows.length == 0) rows = firstRows(ids.length);
         else if (rows.length < ids.length) rows = Arrays.copyOf(rows, ids.length);
-        rows[count] = row;
+        rows[position] = row;
     }
 
     private static int[] firstRows(int count) {
         return IntStream.range(0, count).toArray();
     }
 
-    /** Appends the column. A column that is never searched by value needs no Bloom filter. */
-    ColumnInfo writeTo(ByteSink out, FrameWriter frames, int chunkRows, boolean searchedByValue) {
+    /** Appends the column of a field, and adds {@link EventHash#ofField} to the sum of each row. */
+    ColumnInfo writeField(ByteSink out, ByteSink content, FrameWriter frames, long[] hashOfRow) {
+        long[] hashes = dictionary.hashes();
+        var fieldHashes = new long[hashes.length];
+        for (int id = 0; id < hashes.length; id++)
+            fieldHashes[id] =
+                    EventHash.ofField(nameHash, FieldType.of(dictionary.tag(id)), hashes[id]);
+        for (int i = 0; i < count; i++)
+            hashOfRow[rows.length == 0 ? i : rows[i]] += fieldHashes[ids[i]];
+        return write(out, content, frames, hashOfRow.length, hashes);
+    }
+
+    /** Appends the column of the templates, which is never searched by value. */
+    ColumnInfo writeTemplates(ByteSink out, ByteSink content, FrameWriter frames) {
+        return write(out, content, frames, count, null);
+    }
+
+    /**
+     * @param content scratch space
+     * @param hashes the hash of each value, or null if the column needs no Bloom filter
+     */
+    private ColumnInfo write(
+            ByteSink out,
+            ByteSink content,
+            FrameWriter frames,
+            int chunkRows,
+            long @Nullable [] hashes) {
+
         int offset = out.size();
         List<FieldSummary> types = types();
         int[] stored = isPlain() ? Arrays.copyOf(ids, count) : dictionary.ids();
 
-        var content = new ByteSink();
+        content.truncate(0);
         if (types.size() > 1)
             PackedLongs.write(
                     Arrays.stream(stored).map(dictionary::tag).toArray(), stored.length, content);
@@ -112,7 +166,7 @@ final class ColumnEncoder {
         boolean large =
                 dictionary.size() > UNFILTERED_VALUES_MAX
                         || dictionary.textBytes() > UNFILTERED_BYTES_MAX;
-        int bloomPages = searchedByValue && large ? writeBloomFilter(out) : 0;
+        int bloomPages = hashes != null && large ? writeBloomFilter(hashes, out) : 0;
         return new ColumnInfo(
                 name,
                 types,
@@ -139,18 +193,15 @@ final class ColumnEncoder {
         return types;
     }
 
-    /** Returns the number of pages. */
-    private int writeBloomFilter(ByteSink out) {
-        var hashes = new long[dictionary.size()];
+    /** Replaces the hashes by those of the values in lower case. Returns the number of pages. */
+    private int writeBloomFilter(long[] hashes, ByteSink out) {
         byte[] lower = Arrays.copyOf(dictionary.array(), dictionary.textBytes());
         AsciiSearch.toLowerCase(lower);
-        boolean unchanged =
-                Arrays.equals(lower, 0, lower.length, dictionary.array(), 0, lower.length);
-        for (int id = 0; id < hashes.length; id++)
-            hashes[id] =
-                    unchanged
-                            ? dictionary.hash(id)
-                            : EventHash.ofText(lower, dictionary.start(id), dictionary.length(id));
+        if (!Arrays.equals(lower, 0, lower.length, dictionary.array(), 0, lower.length)) {
+            for (int id = 0; id < hashes.length; id++)
+                hashes[id] = EventHash.ofText(lower, dictionary.start(id), dictionary.length(id));
+        }
+
         return FrameWriter.writeBloomFilter(hashes, out);
     }
 }

@@ -33,14 +33,26 @@ public final class EventHash {
             long text = ofText(field.bytes(), field.offset(), field.length());
             fields += ofField(ofName(field.name()), field.type(), text);
         }
-        return of(sequence, event, fields);
+        long line =
+                ofLine(
+                        sequence,
+                        event.timeNanos(),
+                        event.rawBytes(),
+                        event.rawOffset(),
+                        event.rawLength());
+        return of(line, fields);
     }
 
-    /** Completes the hash, given the sum of {@link #ofField} over the event's fields. */
-    static long of(long sequence, LogEvent event, long fields) {
-        long raw = ofText(event.rawBytes(), event.rawOffset(), event.rawLength());
-        return XXH3.hashLongLongToLong(
-                XXH3.hashLongLongLongToLong(sequence, event.timeNanos(), raw), fields);
+    /** Returns the hash of an event without its fields. */
+    static long ofLine(long sequence, long timeNanos, byte[] raw, int offset, int length) {
+        return XXH3.hashLongLongLongToLong(sequence, timeNanos, ofText(raw, offset, length));
+    }
+
+    /**
+     * Completes the hash, given {@link #ofLine} and the sum of {@link #ofField} over the fields.
+     */
+    static long of(long line, long fields) {
+        return XXH3.hashLongLongToLong(line, fields);
     }
 
     static long ofField(long nameHash, FieldType type, long textHash) {

@@ -1,6 +1,5 @@
 package io.lynse.streams.segment;
 
-import io.lynse.events.model.ByteWords;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.streams.segment.codec.ByteCursor;
@@ -95,34 +94,6 @@ final class RowTemplate {
     private static void writeLiteral(LogEvent event, int from, int to, ByteSink out) {
         out.writeVarint(to - from);
         out.write(event.rawBytes(), event.rawOffset() + from, to - from);
-    }
-
-    /**
-     * Returns true only if {@link #write} would give this template for the event. The test is
-     * cheaper than writing, and fails unless the slices are in the order of the fields.
-     */
-    boolean describes(LogEvent event, ColumnEncoder[] columns) {
-        if (event.fieldCount() != fieldColumns.length) return false;
-        int hole = 0;
-        int position = 0;
-        for (int i = 0; i < fieldColumns.length; i++) {
-            if (columns[i].index() != fieldColumns[i]) return false;
-            LogEvent.Field field = event.field(i);
-            int offset = event.offsetInRaw(field);
-            if (offset < 0 || field.length() == 0) continue;
-            if (hole == holeColumns.length
-                    || holeColumns[hole] != fieldColumns[i]
-                    || !hasLiteral(hole++, event, position, offset)) return false;
-            position = offset + field.length();
-        }
-        return hole == holeColumns.length && hasLiteral(hole, event, position, event.rawLength());
-    }
-
-    private boolean hasLiteral(int literal, LogEvent event, int from, int to) {
-        int start = literalStarts[literal];
-        return to - from == literalEnds[literal] - start
-                && ByteWords.equal(
-                        bytes, start, event.rawBytes(), event.rawOffset() + from, to - from);
     }
 
     int[] fieldColumns() {

@@ -1,6 +1,7 @@
 package io.lynse.streams.segment;
 
 import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventRun;
 import io.lynse.events.model.LogEvent;
 import io.lynse.streams.segment.codec.ByteSink;
 
@@ -27,6 +28,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     private final List<ChunkEntry> entries = new ArrayList<>();
     private final ByteSink encoded = new ByteSink();
     private final LogEvent event = new LogEvent();
+    private final EventRun run = new EventRun();
     private ChunkEncoder pending = new ChunkEncoder();
     private long length;
     private boolean finished;
@@ -57,8 +59,11 @@ public final class SegmentFileWriter implements AutoCloseable {
 
     /** Adds the events of a batch, which have consecutive sequence numbers. */
     public void add(long firstSequence, EventBatch batch) throws IOException {
-        long sequence = firstSequence;
-        for (EventBatch.Reader in = batch.reader(); in.next(event); ) addEvent(sequence++, event);
+        for (int index = 0; index < batch.count(); ) {
+            batch.reader(index).next(event);
+            addEvent(firstSequence + index, event);
+            index = pending.addRepeats(batch, index + 1, run);
+        }
     }
 
     /**
@@ -116,7 +121,7 @@ public final class SegmentFileWriter implements AutoCloseable {
         if (pending.isEmpty()) return;
         entries.add(pending.encode(frames, encoded));
         write(encoded);
-        pending = new ChunkEncoder();
+        pending = pending.next();
     }
 
     private void write(ByteSink bytes) throws IOException {

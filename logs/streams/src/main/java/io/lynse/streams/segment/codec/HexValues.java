@@ -1,5 +1,6 @@
 package io.lynse.streams.segment.codec;
 
+import io.lynse.events.model.ByteWords;
 import io.lynse.query.source.AsciiSearch;
 
 import java.util.Arrays;
@@ -51,14 +52,32 @@ final class HexValues implements ValueList {
     private static void pack(byte[] text, int start, int[] positions, ByteSink out) {
         int at = out.extend((positions.length + 1) / 2);
         byte[] packed = out.array();
-        for (int digit = 0; digit < positions.length; digit += 2) {
+        int digit = 0;
+        while (digit < positions.length) {
+            int last = digit + Long.BYTES - 1;
+            if (last < positions.length && positions[last] - positions[digit] == Long.BYTES - 1) {
+                ByteCursor.INTS.set(
+                        packed, at, packWord(ByteWords.get(text, start + positions[digit])));
+                at += Integer.BYTES;
+                digit += Long.BYTES;
+                continue;
+            }
             int low = digitValue(text[start + positions[digit]]);
             int high =
                     digit + 1 < positions.length
                             ? digitValue(text[start + positions[digit + 1]])
                             : 0;
             packed[at++] = (byte) (low | (high << 4));
+            digit += 2;
         }
+    }
+
+    /** Packs eight adjacent digits. The first step is {@link #digitValue} for each byte. */
+    private static int packWord(long digits) {
+        long values = (digits & 0x0F0F0F0F0F0F0F0FL) + 9 * ((digits >>> 6) & 0x0101010101010101L);
+        long bytes = (values | (values >>> 4)) & 0x00FF00FF00FF00FFL;
+        long pairs = (bytes | (bytes >>> 8)) & 0x0000FFFF0000FFFFL;
+        return (int) (pairs | (pairs >>> 16));
     }
 
     /** Avoids a branch, which random digits would mispredict. Bit 6 is set only in letters. */

@@ -32,49 +32,54 @@ public final class PackedLongs {
 
     /** Writes the values from {@code from} to before {@code to}, which must be at least one. */
     public static void write(long[] values, int from, int to, ByteSink out) {
-        boolean delta =
-                Long.SIZE + bits(values, from + 1, to, DELTA) < bits(values, from, to, DIRECT);
-        int mode = delta ? DELTA : DIRECT;
-        out.writeByte(mode);
-        if (delta) out.writeSigned(values[from]);
-        for (int start = from + mode; start < to; start += GROUP_SIZE)
-            writeGroup(values, start, Math.min(to, start + GROUP_SIZE), mode, out);
+        Groups groups = Groups.measure(values, from, to, DIRECT);
+        if (groups.bits > Long.SIZE) {
+            Groups deltas = Groups.measure(values, from + 1, to, DELTA);
+            if (Long.SIZE + deltas.bits < groups.bits) groups = deltas;
+        }
+        out.writeByte(groups.mode);
+        if (groups.mode == DELTA) out.writeSigned(values[from]);
+        for (int start = from + groups.mode, group = 0; start < to; start += GROUP_SIZE, group++)
+            writeGroup(values, start, Math.min(to, start + GROUP_SIZE), groups, group, out);
     }
 
     /** Returns the number that a mode stores for a value. */
     private static long stored(long[] values, int index, int mode) {
-        return values[index] - mode * values[index - mode];
+        return mode == DELTA ? values[index] - values[index - 1] : values[index];
     }
 
-    /** The least of some numbers, and the bits that the distance of each from it needs. */
-    private record NumberRange(long base, int width) {}
-
-    private static NumberRange range(long[] values, int from, int to, int mode) {
-        long min = Long.MAX_VALUE;
-        long max = Long.MIN_VALUE;
-        for (int i = from; i < to; i++) {
-            long number = stored(values, i, mode);
-            if (number < min) min = number;
-            if (number > max) max = number;
+    /** The base and the width of each group of a list in one mode, and the bits of all numbers. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Groups(int mode, long[] bases, int[] widths, long bits) {
+        static Groups measure(long[] values, int from, int to, int mode) {
+            var bases = new long[Math.ceilDiv(to - from, GROUP_SIZE)];
+            var widths = new int[bases.length];
+            long bits = 0;
+            for (int start = from, group = 0; start < to; start += GROUP_SIZE, group++) {
+                int end = Math.min(to, start + GROUP_SIZE);
+                long min = Long.MAX_VALUE;
+                long max = Long.MIN_VALUE;
+                for (int i = start; i < end; i++) {
+                    long number = stored(values, i, mode);
+                    min = Math.min(min, number);
+                    max = Math.max(max, number);
+                }
+                int width = Long.SIZE - Long.numberOfLeadingZeros(max - min);
+                bases[group] = min;
+                widths[group] = width > UNALIGNED_WIDTH_MAX ? Long.SIZE : width;
+                bits += (long) (end - start) * widths[group];
+            }
+            return new Groups(mode, bases, widths, bits);
         }
-        int width = Long.SIZE - Long.numberOfLeadingZeros(max - min);
-        return new NumberRange(min, width > UNALIGNED_WIDTH_MAX ? Long.SIZE : width);
     }
 
-    private static long bits(long[] values, int from, int to, int mode) {
-        long bits = 0;
-        for (int start = from; start < to; start += GROUP_SIZE) {
-            int end = Math.min(to, start + GROUP_SIZE);
-            bits += (long) (end - start) * range(values, start, end, mode).width;
-        }
-        return bits;
-    }
-
-    private static void writeGroup(long[] values, int from, int to, int mode, ByteSink out) {
-        NumberRange range = range(values, from, to, mode);
-        int width = range.width;
-        out.writeSigned(range.base);
+    private static void writeGroup(
+            long[] values, int from, int to, Groups groups, int group, ByteSink out) {
+        long base = groups.bases[group];
+        int width = groups.widths[group];
+        out.writeSigned(base);
         out.writeByte(width);
+
         if (width == 0) return;
         int length = Math.ceilDiv((to - from) * width, Byte.SIZE);
         int at = out.extend(length + Long.BYTES);
@@ -83,7 +88,7 @@ public final class PackedLongs {
         long word = 0;
         int filled = 0;
         for (int i = from; i < to; i++) {
-            long value = stored(values, i, mode) - range.base;
+            long value = stored(values, i, groups.mode) - base;
             word |= value << filled;
             filled += width;
             if (filled >= Long.SIZE) {

@@ -14,8 +14,8 @@ public record ValueBounds(int lengthMin, int lengthMax, long lowCharacters, long
     /** Describes a dictionary that is not empty. */
     public static ValueBounds of(BytesDictionary values) {
         var bounds = new Builder();
-        for (int id = 0; id < values.size(); id++)
-            bounds.add(values.array(), values.start(id), values.end(id));
+        for (int id = 0; id < values.size(); id++) bounds.addLength(values.length(id));
+        bounds.addCharacters(values.array(), 0, values.textBytes());
         return bounds.build();
     }
 
@@ -26,9 +26,18 @@ public record ValueBounds(int lengthMin, int lengthMax, long lowCharacters, long
         private int lengthMax;
 
         public void add(byte[] bytes, int from, int to) {
-            lengthMin = Math.min(lengthMin, to - from);
-            lengthMax = Math.max(lengthMax, to - from);
-            for (int i = from; i < to; i++) seen[bytes[i] & 0xFF] = true;
+            addLength(to - from);
+            addCharacters(bytes, from, to);
+        }
+
+        private void addLength(int length) {
+            lengthMin = Math.min(lengthMin, length);
+            lengthMax = Math.max(lengthMax, length);
+        }
+
+        private void addCharacters(byte[] bytes, int from, int to) {
+            // With this mask instead of 0xFF, the JIT compiler omits the bounds check.
+            for (int i = from; i < to; i++) seen[bytes[i] & (seen.length - 1)] = true;
         }
 
         public ValueBounds build() {

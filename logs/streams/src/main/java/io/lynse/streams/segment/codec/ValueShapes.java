@@ -1,7 +1,6 @@
 package io.lynse.streams.segment.codec;
 
-import com.dynatrace.hash4j.hashing.Hasher64;
-import com.dynatrace.hash4j.hashing.Hashing;
+import io.lynse.events.model.ByteWords;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class ValueShapes {
 
     private static final int VALUES_MIN = 8;
     private static final int VALUES_PER_SHAPE_MIN = 8;
-    private static final Hasher64 HASHER = Hashing.xxh3_64();
+    private static final long EACH_BYTE = 0x0101010101010101L;
     private static final byte[] DECIMAL_SHAPE = shapeTable(DECIMAL);
     private static final byte[] HEX_SHAPE = shapeTable(HEX);
 
@@ -105,16 +104,41 @@ final class ValueShapes {
         scratch.truncate(0);
         scratch.write(values.array(), values.start(id), length);
         replaceDigits(scratch.array(), length, radix);
-        return shapes.add(
-                scratch.array(), 0, length, 0, HASHER.hashBytesToLong(scratch.array(), 0, length));
+        return shapes.add(scratch.array(), 0, length, 0);
     }
 
     private static boolean hasShape(
             byte[] value, int start, byte[] shape, int shapeStart, int length, int radix) {
-        byte[] table = radix == HEX ? HEX_SHAPE : DECIMAL_SHAPE;
-        for (int i = 0; i < length; i++)
-            if (table[value[start + i] & 0xFF] != shape[shapeStart + i]) return false;
+        if (length < Long.BYTES) {
+            byte[] table = radix == HEX ? HEX_SHAPE : DECIMAL_SHAPE;
+            for (int i = 0; i < length; i++)
+                if (table[value[start + i] & 0xFF] != shape[shapeStart + i]) return false;
+            return true;
+        }
+        // The last word can overlap the word before it.
+        for (int i = 0; i < length; i += Long.BYTES) {
+            int at = Math.min(i, length - Long.BYTES);
+            if (shapeOfWord(ByteWords.get(value, start + at), radix)
+                    != ByteWords.get(shape, shapeStart + at)) return false;
+        }
         return true;
+    }
+
+    /** Replaces the digits among eight bytes. */
+    static long shapeOfWord(long word, int radix) {
+        long digits = markBetween(word, '0', '9');
+        if (radix == HEX) digits |= markBetween(word, 'a', 'f');
+        long mask = (digits >>> 7) * 0xFF;
+        return word ^ ((word ^ ('0' * EACH_BYTE)) & mask);
+    }
+
+    /** Sets the high bit of each byte from {@code first} to {@code last}, which are ASCII. */
+    private static long markBetween(long word, char first, char last) {
+        long low = word & ~ByteWords.HIGH_BITS;
+        return (low + (0x80 - first) * EACH_BYTE)
+                & ~(low + (0x7F - last) * EACH_BYTE)
+                & ~word
+                & ByteWords.HIGH_BITS;
     }
 
     static void replaceDigits(byte[] bytes, int length, int radix) {
