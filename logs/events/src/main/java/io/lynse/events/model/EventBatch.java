@@ -296,7 +296,7 @@ public final class EventBatch {
         }
 
         /** Returns the position before the skipped bytes. */
-        private int skip(int length) {
+        int skip(int length) {
             int start = Objects.checkFromIndexSize(position, length, bytes.length);
             position += length;
             return start;
@@ -307,7 +307,7 @@ public final class EventBatch {
             return Objects.checkIndex(varint(), bytes.length + 1);
         }
 
-        private int varint() {
+        int varint() {
             int value = bytes[position++];
             if (value >= 0) return value;
             int second = bytes[position++];
