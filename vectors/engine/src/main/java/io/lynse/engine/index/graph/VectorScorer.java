@@ -4,6 +4,7 @@ import io.lynse.engine.index.Distances;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.VectorUtil;
 
 import java.io.IOException;
@@ -21,6 +22,7 @@ final class VectorScorer implements NodeScorer {
     private final Metric metric;
     private final Distances.Distance score;
     private final float[] nodeVector;
+    private int[] prefetchedNodes = new int[0];
     private float[] origin;
     private double originSquares;
     private boolean isFromNode;
@@ -63,6 +65,18 @@ final class VectorScorer implements NodeScorer {
                                     : -score.between(origin, vector);
                     default -> score.between(origin, vector);
                 });
+    }
+
+    /**
+     * Starts to read the vectors of the first nodes, so that the disk serves them in parallel.
+     * After many hits in the page cache, Lucene skips nearly all of these reads.
+     *
+     * @param keys keys of {@link BeamSearch}
+     */
+    void prefetch(long[] keys, int count) throws IOException {
+        prefetchedNodes = ArrayUtil.grow(prefetchedNodes, count);
+        for (int i = 0; i < count; i++) prefetchedNodes[i] = BeamSearch.node(keys[i]);
+        vectors.prefetch(prefetchedNodes, count);
     }
 
     @Override
