@@ -155,6 +155,7 @@ final class RerankedSearch {
     /** Returns the mean error of the re-ranked nodes. */
     private float rerank(int k) throws IOException {
         results = ArrayUtil.grow(results, traversal.resultCount());
+        vectors.prefetch(beamKeys, Math.min(traversal.resultCount(), Math.max(k, RERANKED_MIN)));
         best.clear();
         float errorMax = 0;
         float errorSum = 0;
