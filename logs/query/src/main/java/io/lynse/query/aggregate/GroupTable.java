@@ -176,6 +176,10 @@ public final class GroupTable {
      * Its memory covers the message until then, because each group is dropped when it is written.
      */
     public byte[] drainTo(ValueOutput out) {
+        return drainTo(out, _ -> {});
+    }
+
+    private byte[] drainTo(ValueOutput out, Consumer<GroupState> beforeWrite) {
         groupsById = new GroupsById(memory);
         out.writeLong(groups.size());
         long written = 0;
@@ -184,6 +188,7 @@ public final class GroupTable {
                 each.remove()) {
             GroupState group = each.next();
             budget.checkDeadline(written++);
+            beforeWrite.accept(group);
             out.writeValues(group.keyValues).writeLong(group.rows);
             for (Accumulator accumulator : group.accumulators) accumulator.write(out);
         }
@@ -195,9 +200,7 @@ public final class GroupTable {
     /** Moves the groups of a table of the same aggregation here, and returns their encoding. */
     public byte[] takeAll(GroupTable other) {
         byte[] partial = other.drainTo(new ValueOutput());
-        budget.reserve(partial.length);
-        merge(new ValueInput(partial));
-        budget.release(partial.length);
+        mergeCharged(partial);
         return partial;
     }
 
@@ -206,17 +209,21 @@ public final class GroupTable {
      * directly, because their encoding is either much larger or less accurate.
      */
     public void moveFrom(GroupTable other) {
-        long visited = 0;
-        for (GroupState source : other.groups.values()) {
-            budget.checkDeadline(visited++);
-            for (int i = 0; i < source.accumulators.length; i++) {
-                if (source.accumulators[i] instanceof PercentileAccumulator state
-                        && state.isCondensed())
-                    ((PercentileAccumulator) group(source.keyValues).accumulators[i])
-                            .moveFrom(state);
-            }
+        mergeCharged(other.drainTo(new ValueOutput(), this::moveCondensedStates));
+    }
+
+    private void moveCondensedStates(GroupState source) {
+        for (int i = 0; i < source.accumulators.length; i++) {
+            if (source.accumulators[i] instanceof PercentileAccumulator state
+                    && state.isCondensed())
+                ((PercentileAccumulator) group(source.keyValues).accumulators[i]).moveFrom(state);
         }
-        takeAll(other);
+    }
+
+    private void mergeCharged(byte[] partial) {
+        budget.reserve(partial.length);
+        merge(new ValueInput(partial));
+        budget.release(partial.length);
     }
 
     /** Merges the partial states that {@link #drainTo} wrote. */
