@@ -314,6 +314,8 @@ class RangedReadsIT {
         assertFailsNaming(object);
         Files.write(object, Arrays.copyOfRange(intact, 1, intact.length + 1));
         assertFailsNaming(object);
+        // A later query would share the failure of a request that is still running.
+        TestStreams.waitUntil(() -> stream.node.resources.cache.bytes() == stream.stats().bytes());
         Files.write(object, intact);
 
         assertFinds(CHUNK);

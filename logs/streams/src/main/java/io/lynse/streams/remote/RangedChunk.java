@@ -45,7 +45,7 @@ final class RangedChunk implements ChunkBytes {
         input = reader.input(this::read);
     }
 
-    ChunkLayout layout() {
+    private ChunkLayout layout() {
         if (layout == null) layout = reader.index.layout(chunk, input);
         return layout;
     }

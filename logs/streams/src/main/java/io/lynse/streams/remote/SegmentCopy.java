@@ -101,8 +101,8 @@ final class SegmentCopy {
             } catch (IOException | UncheckedIOException failure) {
                 SegmentCache.logWriteFailure(file.path, failure);
             } finally {
-                space.onWritten(file, object.description().bytes());
                 if (!cached) space.remove(file);
+                space.onWritten(file, object.description().bytes());
                 release();
             }
             return cached;

@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Decides how one query reads one remote segment. Thread-safe.
@@ -37,6 +39,7 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
     private final AtomicBoolean downloaded = new AtomicBoolean();
     private final BitSet visitedChunks = new BitSet(0);
     private final BitSet readChunks = new BitSet(0);
+    private @Nullable CompletableFuture<ChunkLayout> sample;
     private long scanCost;
     private volatile boolean skipsRebuild;
     private volatile boolean abandoned;
@@ -64,28 +67,28 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
     }
 
     @Override
-    public @Nullable ChunkBytes locateFilter(int chunk, String field) {
+    public @Nullable ChunkBytes locateFilter(int chunk, Predicate<ChunkLayout> isSelective) {
         ChunkBytes copy = remote.copy.pinIfPresent();
         if (copy != null) return copy;
         IndexFile local = remote.localIndex.open(index);
         if (local == null && !skipsRebuild && remote.localIndex.canRebuild()) {
-            // A field with few values rarely rules out a chunk, so the query will be a scan.
-            if (fetchLayout(chunk).isUnfiltered(field)) skipsRebuild = true;
+            if (!isSelective.test(ScanWait.await(sampleLayout(chunk)))) skipsRebuild = true;
             local = rebuildIndex();
         }
         return local == null ? null : visit(chunk, local);
     }
 
+    /** Starts to fetch the layout of the first chunk that any thread of the query probes. */
+    private synchronized CompletableFuture<ChunkLayout> sampleLayout(int chunk) {
+        if (sample == null) sample = cache.start(() -> fetchLayout(chunk));
+        return sample;
+    }
+
     private ChunkLayout fetchLayout(int chunk) {
-        var bytes = new RangedChunk(this, chunk, null, /* partly= */ true);
         try {
-            return bytes.layout();
+            return index.layout(chunk, cache.downloads.read(remote.object(), index.directory(chunk)));
         } catch (CorruptSegmentException corruption) {
-            throw bytes.onCorruption(corruption);
-        } catch (UncheckedIOException failure) {
-            throw SegmentCache.unavailable("failed to read the segment cache: " + failure, failure);
-        } finally {
-            bytes.release();
+            throw cache.downloads.corrupt(corruption);
         }
     }
 

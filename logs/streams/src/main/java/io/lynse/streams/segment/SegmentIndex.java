@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The chunk index of a segment whose bytes are located again for each chunk. Thread-safe. */
 public final class SegmentIndex {
@@ -42,8 +43,12 @@ public final class SegmentIndex {
         /** Locates a chunk of which only a few frames will be read. */
         ChunkBytes locatePartly(int chunk);
 
-        /** Locates a chunk to probe a field's filter. Returns null if opening it costs no more. */
-        @Nullable ChunkBytes locateFilter(int chunk, String field);
+        /**
+         * Locates a chunk to probe its filters. Returns null if opening it costs no more.
+         *
+         * @param isSelective tests whether the probe is likely to rule out most such chunks
+         */
+        @Nullable ChunkBytes locateFilter(int chunk, Predicate<ChunkLayout> isSelective);
 
         SummarizedSegment segment();
     }
@@ -211,10 +216,14 @@ public final class SegmentIndex {
 
         @Override
         public boolean lacks(RequiredValue value) {
-            ChunkBytes bytes = locator.locateFilter(chunk, value.field());
+            return probe(layout -> !layout.isUnfiltered(value.field()), each -> each.lacks(value));
+        }
+
+        private boolean probe(Predicate<ChunkLayout> isSelective, Predicate<EventChunk> lacks) {
+            ChunkBytes bytes = locator.locateFilter(chunk, isSelective);
             if (bytes == null) return false;
             try {
-                return stored(bytes).lacks(value);
+                return lacks.test(stored(bytes));
             } finally {
                 bytes.release();
             }

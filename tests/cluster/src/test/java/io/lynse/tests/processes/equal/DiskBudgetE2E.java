@@ -132,6 +132,8 @@ class DiskBudgetE2E {
             assertCatalogueDownloadsNoBlock(api, lines.count());
 
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, lines.count()));
+            JsonNode wholeLines = events.query("where len(_raw) > 0 | stats count").json();
+            assertThat(wholeLines.at("/data/rows/0/0").asLong()).isEqualTo(lines.count());
             assertThat(total(api, "lynse_segment_cache_evictions_total")).isPositive();
             assertThat(disk.freeBytes()).isGreaterThan(SOFT_BYTES);
             lines.send(100);
