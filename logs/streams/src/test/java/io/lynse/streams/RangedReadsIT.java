@@ -142,6 +142,19 @@ class RangedReadsIT {
     }
 
     @Test
+    void aBareWordRebuildsAMissingIndex() throws IOException {
+        Path missing = indexes().getFirst();
+        stream.node.stop();
+        Files.delete(missing);
+        stream.restart(RemoteStream.CACHE_BYTES);
+
+        assertThat(stream.run("search " + ABSENT)).isEmpty();
+
+        assertThat(stream.stats().indexRebuilds()).isEqualTo(1);
+        assertThat(missing).exists();
+    }
+
+    @Test
     void aCountFetchesOneColumnOnce() {
         assertThat(stream.run(COUNT)).isEqualTo(localCount);
 

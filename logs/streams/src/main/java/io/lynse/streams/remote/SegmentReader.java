@@ -86,7 +86,8 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
 
     private ChunkLayout fetchLayout(int chunk) {
         try {
-            return index.layout(chunk, cache.downloads.read(remote.object(), index.directory(chunk)));
+            return index.layout(
+                    chunk, cache.downloads.read(remote.object(), index.directory(chunk)));
         } catch (CorruptSegmentException corruption) {
             throw cache.downloads.corrupt(corruption);
         }

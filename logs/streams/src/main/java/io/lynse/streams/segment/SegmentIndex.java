@@ -3,6 +3,7 @@ package io.lynse.streams.segment;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RequiredText;
 import io.lynse.query.source.RequiredValue;
 import io.lynse.query.source.SegmentKey;
 import io.lynse.query.source.SummarizedSegment;
@@ -24,6 +25,9 @@ public final class SegmentIndex {
     // Upper bounds of an encoded ChunkEntry, and of the index frame's other bytes and the footer.
     private static final long ENTRY_BYTES_MAX = 83;
     private static final long OVERHEAD_BYTES_MAX = 32;
+
+    /** A shorter text is probably a common word, which the filters do not rule out. */
+    private static final int ID_BYTES_MIN = 16;
 
     /** The bytes of at least one chunk, at their offsets in the segment. */
     public interface ChunkBytes {
@@ -217,6 +221,11 @@ public final class SegmentIndex {
         @Override
         public boolean lacks(RequiredValue value) {
             return probe(layout -> !layout.isUnfiltered(value.field()), each -> each.lacks(value));
+        }
+
+        @Override
+        public boolean lacks(RequiredText text) {
+            return probe(_ -> text.text().length >= ID_BYTES_MIN, each -> each.lacks(text));
         }
 
         private boolean probe(Predicate<ChunkLayout> isSelective, Predicate<EventChunk> lacks) {
