@@ -16,21 +16,26 @@ public final class SubstringFilter {
     /** More words would hardly lower the rate of false positives. */
     private static final int PROBED_BYTES_MAX = 8 * Long.BYTES;
 
-    private static final int BATCH_BYTES_PER_FILTER_BYTE = 32;
+    /** The size is a power of two, from 1/48 to 1/24 of the batch. */
+    private static final int BATCH_BYTES_PER_FILTER_BYTE_MIN = 24;
+
     private static final int OVERHEAD_BYTES = 56;
-    private static final long CASE_BITS = 0x2020202020202020L;
+    private static final long EACH_BYTE = 0x0101010101010101L;
+    private static final long CASE_BITS = 0x20 * EACH_BYTE;
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
     private static final char ESC = '\033';
 
     private final long[] bits;
+    private final int hashShift;
 
-    // Each is 0 only if no text has the character with which a group of markers starts.
-    private long escMarks;
-    private long hashMarks;
+    // A byte has its high bit if a text has a character with which such a marker starts.
+    private long colourMarks;
     private long backslashMarks;
 
     private SubstringFilter(EventBatch batch) {
-        bits = new long[1 + batch.encodedBytes() / BATCH_BYTES_PER_FILTER_BYTE / Long.BYTES];
+        int wordsMax = batch.encodedBytes() / BATCH_BYTES_PER_FILTER_BYTE_MIN / Long.BYTES;
+        bits = new long[Integer.highestOneBit(Math.max(1, wordsMax))];
+        hashShift = Long.numberOfLeadingZeros((long) bits.length * Long.SIZE - 1);
     }
 
     static SubstringFilter of(EventBatch batch) {
@@ -44,30 +49,39 @@ public final class SubstringFilter {
         return OVERHEAD_BYTES + (long) bits.length * Long.BYTES;
     }
 
+    /** Every ingested byte passes through this loop. */
     private void add(byte[] bytes, int from, int to) {
-        long esc = 0;
-        long hash = 0;
-        long backslash = 0;
-        int at = from;
-        for (; at <= to - Long.BYTES; at += Long.BYTES) {
-            long word = ByteWords.get(bytes, at);
-            int bit = bitOf(word);
-            bits[bit >>> 6] |= 1L << bit;
-            esc |= ByteWords.markEqual(word, ESC);
-            hash |= ByteWords.markEqual(word, '#');
-            backslash |= ByteWords.markEqual(word, '\\');
+        long[] words = bits;
+        int shift = hashShift;
+        long colours = 0;
+        long backslashes = 0;
+        int count = (to - from) >>> 3;
+        for (int i = 0; i < count; i++) {
+            long word = ByteWords.get(bytes, from + i * Long.BYTES);
+            int bit = bitOf(word, shift);
+            words[(bit >>> 6) & (words.length - 1)] |= 1L << bit;
+            colours |= markColours(word);
+            backslashes |= markBackslashes(word);
         }
         // An event starts with its time, so 8 bytes precede the end of every text.
-        long rest =
-                at == to ? 0 : ByteWords.get(bytes, to - Long.BYTES) >>> ((at - to) * Byte.SIZE);
-        escMarks |= esc | ByteWords.markEqual(rest, ESC);
-        hashMarks |= hash | ByteWords.markEqual(rest, '#');
-        backslashMarks |= backslash | ByteWords.markEqual(rest, '\\');
+        int restBits = ((to - from) % Long.BYTES) * Byte.SIZE;
+        long rest = ByteWords.get(bytes, to - Long.BYTES) >>> 1 >>> (Long.SIZE - 1 - restBits);
+        colourMarks |= colours | markColours(rest);
+        backslashMarks |= backslashes | markBackslashes(rest);
     }
 
-    private int bitOf(long word) {
-        long hash = ((word | CASE_BITS) * MULTIPLIER) >>> Integer.SIZE;
-        return (int) ((hash * bits.length * Long.SIZE) >>> Integer.SIZE);
+    /** Like {@link ByteWords#markEqual}, without clearing the low bits of each byte. */
+    private static long markBackslashes(long word) {
+        return ((word ^ ('\\' * EACH_BYTE)) - EACH_BYTE) & ~word;
+    }
+
+    private static long markColours(long word) {
+        return (((word ^ (ESC * EACH_BYTE)) - EACH_BYTE) | ((word ^ ('#' * EACH_BYTE)) - EACH_BYTE))
+                & ~word;
+    }
+
+    private static int bitOf(long word, int shift) {
+        return (int) (((word | CASE_BITS) * MULTIPLIER) >>> shift);
     }
 
     /** Returns false only if no line and no value contains the text, ignoring ASCII case. */
@@ -82,16 +96,15 @@ public final class SubstringFilter {
     }
 
     private boolean has(long word) {
-        int bit = bitOf(word);
+        int bit = bitOf(word, hashShift);
         return (bits[bit >>> 6] & (1L << bit)) != 0;
     }
 
     /** Returns false only if no line and no value has the marker. */
     boolean mayHave(EscapeMarker marker) {
         return switch (marker.text().charAt(0)) {
-            case ESC -> escMarks != 0;
-            case '#' -> hashMarks != 0;
-            case '\\' -> backslashMarks != 0;
+            case ESC, '#' -> (colourMarks & ByteWords.HIGH_BITS) != 0;
+            case '\\' -> (backslashMarks & ByteWords.HIGH_BITS) != 0;
             default -> true;
         };
     }
