@@ -30,6 +30,9 @@ final class BeamCalibration {
     /** The scan compares all samples with this many rows while they are in the CPU cache. */
     private static final int BLOCK_ROWS = 256;
 
+    /** Each thread reads all codes for its share of the samples, so more threads gain little. */
+    private static final int SHARES_MAX = 8;
+
     /**
      * @param nearest the complemented keys of the nearest other nodes according to the full vectors
      */
@@ -50,17 +53,22 @@ final class BeamCalibration {
      * Returns the factor, at least 1, by which the given beam must grow for a recall of 0.95. It is
      * infinite if only a scan reaches that recall.
      */
-    static double factor(Links links, GraphVectors vectors, int beam, IORunnable checkAborted)
+    static double factor(
+            Links links, GraphVectors vectors, int beam, int threads, IORunnable checkAborted)
             throws IOException {
         List<Sample> samples = samples(links, vectors);
-        VectorScorer exact = vectors.newPreciseScorer();
-        var distances = new float[BLOCK_ROWS];
-        for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
-            checkAborted.run();
-            int to = Math.min(links.rows(), from + BLOCK_ROWS);
-            int[] block = IntStream.range(from, to).filter(links::contains).toArray();
-            for (Sample sample : samples) scanBlock(block, sample, exact, distances);
-        }
+        int shares = Math.min(threads, SHARES_MAX);
+        var scorers = new ArrayList<VectorScorer>();
+        while (scorers.size() < shares) scorers.add(vectors.newPreciseScorer());
+        BuildThreads.runOnce(
+                scorers,
+                shares,
+                (exact, share) -> {
+                    int from = share * samples.size() / shares;
+                    int to = (share + 1) * samples.size() / shares;
+                    scan(links, samples.subList(from, to), exact, checkAborted);
+                },
+                checkAborted);
         samples.removeIf(sample -> sample.nearest.size() < K);
         var search = new RerankedSearch(links, vectors);
         double factor = sizeFactor(links.rows());
@@ -96,6 +104,18 @@ final class BeamCalibration {
             samples.add(new Sample(node, query, scorer, new LongHeap(K)));
         }
         return samples;
+    }
+
+    private static void scan(
+            Links links, List<Sample> samples, VectorScorer exact, IORunnable checkAborted)
+            throws IOException {
+        var distances = new float[BLOCK_ROWS];
+        for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
+            checkAborted.run();
+            int to = Math.min(links.rows(), from + BLOCK_ROWS);
+            int[] block = IntStream.range(from, to).filter(links::contains).toArray();
+            for (Sample sample : samples) scanBlock(block, sample, exact, distances);
+        }
     }
 
     private static void scanBlock(int[] block, Sample sample, VectorScorer exact, float[] distances)

@@ -14,41 +14,51 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The threads of one build, including the caller's, each with its own {@link NodeLinker}. They
- * belong to no pool of the node, so a build never makes a request wait in a queue.
+ * The threads of one build, including the caller's, each with its own worker. They belong to no
+ * pool of the node, so a build never makes a request wait in a queue.
+ *
+ * @param <W> the state of one thread, such as a {@link NodeLinker}
  */
-final class BuildThreads implements AutoCloseable {
+final class BuildThreads<W> implements AutoCloseable {
 
     /** One of many independent steps. */
-    interface Step {
-        void run(NodeLinker linker, int index) throws IOException;
+    interface Step<W> {
+        void run(W worker, int index) throws IOException;
     }
 
-    private final List<NodeLinker> linkers;
+    private final List<W> workers;
     private final IORunnable checkAborted;
     private final ExecutorService executor;
 
     /**
-     * @param linkers one per thread
+     * @param workers one per thread
      * @param checkAborted throws to cancel the build. It is called on all threads.
      */
-    BuildThreads(List<NodeLinker> linkers, IORunnable checkAborted) {
-        this.linkers = List.copyOf(linkers);
+    BuildThreads(List<W> workers, IORunnable checkAborted) {
+        this.workers = List.copyOf(workers);
         this.checkAborted = checkAborted;
         executor =
                 Executors.newFixedThreadPool(
-                        Math.max(1, linkers.size() - 1),
+                        Math.max(1, workers.size() - 1),
                         Thread.ofPlatform().daemon().name("lynse-graph-build-", 0).factory());
     }
 
-    int count() {
-        return linkers.size();
+    /** Runs one set of steps. With a single worker, no thread is started. */
+    static <W> void runOnce(List<W> workers, int steps, Step<W> step, IORunnable checkAborted)
+            throws IOException {
+        try (var threads = new BuildThreads<>(workers, checkAborted)) {
+            threads.forEach(steps, step);
+        }
     }
 
-    /** Returns the calling thread's linker, unless the build was aborted. */
-    NodeLinker linker() throws IOException {
+    int count() {
+        return workers.size();
+    }
+
+    /** Returns the calling thread's worker, unless the build was aborted. */
+    W worker() throws IOException {
         checkAborted.run();
-        return linkers.getFirst();
+        return workers.getFirst();
     }
 
     void checkAborted() throws IOException {
@@ -56,17 +66,17 @@ final class BuildThreads implements AutoCloseable {
     }
 
     /** Runs the steps in parallel. After a failure, waits for the running steps and rethrows it. */
-    void forEach(int steps, Step step) throws IOException {
+    void forEach(int steps, Step<W> step) throws IOException {
         var next = new AtomicLong();
         var failure = new AtomicReference<@Nullable Throwable>();
         var others = new ArrayList<CompletableFuture<Void>>();
         try {
-            for (NodeLinker linker : linkers.subList(1, Math.clamp(steps, 1, count()))) {
+            for (W worker : workers.subList(1, Math.clamp(steps, 1, count()))) {
                 others.add(
                         CompletableFuture.runAsync(
-                                () -> work(linker, steps, step, next, failure), executor));
+                                () -> work(worker, steps, step, next, failure), executor));
             }
-            work(linkers.getFirst(), steps, step, next, failure);
+            work(workers.getFirst(), steps, step, next, failure);
         } finally {
             others.forEach(CompletableFuture::join);
         }
@@ -80,9 +90,9 @@ final class BuildThreads implements AutoCloseable {
     }
 
     private void work(
-            NodeLinker linker,
+            W worker,
             int steps,
-            Step step,
+            Step<W> step,
             AtomicLong next,
             AtomicReference<@Nullable Throwable> failure) {
         try {
@@ -90,7 +100,7 @@ final class BuildThreads implements AutoCloseable {
                     index < steps && failure.get() == null;
                     index = next.getAndIncrement()) {
                 checkAborted.run();
-                step.run(linker, (int) index);
+                step.run(worker, (int) index);
             }
         } catch (IOException | RuntimeException | Error thrown) {
             failure.compareAndSet(null, thrown);

@@ -34,7 +34,7 @@ public final class DetachedGraph {
         this.links = links;
         metric = vectors.metric();
         codes = vectors.codes();
-        beamFactor = BeamCalibration.factor(links, vectors, LoadedGraph.BEAM, checkAborted);
+        beamFactor = BeamCalibration.factor(links, vectors, LoadedGraph.BEAM, 1, checkAborted);
     }
 
     /** See {@link LoadedGraph#beamFactor}. */

@@ -40,13 +40,13 @@ public final class LinkBuilder {
     public record Settings(int beam, float alpha, int threads) {}
 
     private final Links links;
-    private final BuildThreads threads;
+    private final BuildThreads<NodeLinker> threads;
     private final SplittableRandom random;
 
     /** The nodes that a search might not find: they are new, or they lost an incoming link. */
     private final boolean[] weakened;
 
-    private LinkBuilder(Links links, BuildThreads threads, boolean[] weakened) {
+    private LinkBuilder(Links links, BuildThreads<NodeLinker> threads, boolean[] weakened) {
         this.links = links;
         this.threads = threads;
         this.weakened = weakened;
@@ -81,7 +81,7 @@ public final class LinkBuilder {
         for (int i = 0; i < settings.threads; i++) {
             linkers.add(new NodeLinker(links, vectors, settings.beam, settings.alpha));
         }
-        try (var threads = new BuildThreads(linkers, checkAborted)) {
+        try (var threads = new BuildThreads<>(linkers, checkAborted)) {
             new LinkBuilder(links, threads, changes.weakened).insert(changes.nodes, progress);
             if (links.entry() == Links.NONE) return;
             new LinkRepair(links, threads, settings.beam).run(changes.weakened);

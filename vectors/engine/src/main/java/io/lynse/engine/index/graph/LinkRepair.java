@@ -22,14 +22,14 @@ final class LinkRepair {
     private static final int ROUNDS_MAX = 4;
 
     private final Links links;
-    private final BuildThreads threads;
+    private final BuildThreads<NodeLinker> threads;
     private final int beam;
     private final int[] incoming;
 
     /**
      * @param links a graph with at least one node
      */
-    LinkRepair(Links links, BuildThreads threads, int buildBeam) {
+    LinkRepair(Links links, BuildThreads<NodeLinker> threads, int buildBeam) {
         this.links = links;
         this.threads = threads;
         beam = Math.min(buildBeam, BEAM_MAX);
@@ -54,7 +54,7 @@ final class LinkRepair {
         for (int i = 0; i < nodes.length; i++) {
             if (!lost[i]) continue;
             // One link can make a whole cluster findable, so the search is repeated.
-            int[] nearest = threads.linker().nearestIfLost(nodes[i], beam);
+            int[] nearest = threads.worker().nearestIfLost(nodes[i], beam);
             if (nearest != null) linkFromOneOf(nearest, nodes[i], weakened);
         }
     }
@@ -80,7 +80,7 @@ final class LinkRepair {
         int size = growTree(links.entry(), parents, tree, 0);
         for (int node = 0; node < links.rows(); node++) {
             if (!links.contains(node) || parents[node] != Links.NONE) continue;
-            for (int from : threads.linker().nearestReachable(node, beam)) {
+            for (int from : threads.worker().nearestReachable(node, beam)) {
                 if (tryAttach(from, node, parents)) break;
             }
             // The last node of the tree is a leaf, so none of its links belongs to the tree.

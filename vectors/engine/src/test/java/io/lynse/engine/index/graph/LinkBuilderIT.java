@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.index.Metric;
 
+import org.apache.lucene.index.FloatVectorValues;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,23 @@ class LinkBuilderIT {
     @Test
     void graphDoesNotDependOnTheNumberOfThreads() throws IOException {
         assertThat(lists(build(4, 16, 1, 1))).isEqualTo(lists(build(4, 16, 1, 5)));
+    }
+
+    @Test
+    void codesAndCalibrationDoNotDependOnTheNumberOfThreads() throws IOException {
+        FloatVectorValues values = BuiltGraph.values(HardData.GAUSSIAN.vectors(5_000, 24, 1));
+        try (GraphCodes serial = GraphCodes.of(values, Metric.L2, 1, () -> {});
+                GraphCodes parallel = GraphCodes.of(values, Metric.L2, 3, () -> {})) {
+            assertThat(parallel.memory().mismatch(serial.memory())).isEqualTo(-1);
+            assertThat(IntStream.range(0, values.size())).allMatch(row -> parallel.step(row) > 0);
+            // This graph is poor enough to need a wider beam.
+            var vectors = new GraphVectors(values, Metric.L2, parallel);
+            Links links =
+                    BuiltGraph.links(vectors, 4, new LinkBuilder.Settings(16, 1, 2), () -> {});
+            double factor = new LoadedGraph(links, vectors, 1, () -> {}).beamFactor();
+            assertThat(factor).isGreaterThan(1).isFinite();
+            assertThat(new LoadedGraph(links, vectors, 7, () -> {}).beamFactor()).isEqualTo(factor);
+        }
     }
 
     @ParameterizedTest
