@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The vectors of a graph with one byte per component, off-heap and in row order. Immutable. The
@@ -31,6 +33,9 @@ public final class GraphCodes implements AutoCloseable {
     private static final double COARSE_RESOLUTION = 16;
 
     private static final int CENTER_SAMPLES = 127;
+
+    /** The number of consecutive rows that one thread quantizes. */
+    private static final int STEP_ROWS = 2_048;
 
     // The floats of a row. The last is padding, which keeps them within one cache line.
     private static final int STEP = 0;
@@ -83,16 +88,23 @@ public final class GraphCodes implements AutoCloseable {
      */
     public static GraphCodes of(FloatVectorValues vectors, Metric metric, IORunnable checkAborted)
             throws IOException {
+        return of(vectors, metric, 1, checkAborted);
+    }
+
+    /** Quantizes all vectors on several threads, each of which calls {@code checkAborted}. */
+    public static GraphCodes of(
+            FloatVectorValues vectors, Metric metric, int threads, IORunnable checkAborted)
+            throws IOException {
         Arena arena = Arena.ofShared();
         try {
             var result = new GraphCodes(arena, metric, center(vectors, metric), vectors.size());
-            var centered = new double[result.rowBytes];
-            var rounded = new short[result.rowBytes];
-            var planes = new short[result.rowBytes / Short.BYTES];
-            for (int row = 0; row < vectors.size(); row++) {
-                checkAborted.run();
-                result.encode(row, vectors.vectorValue(row), centered, rounded, planes);
-            }
+            var copies = new ArrayList<>(List.of(vectors));
+            while (copies.size() < threads) copies.add(vectors.copy());
+            BuildThreads.runOnce(
+                    copies,
+                    Math.ceilDiv(vectors.size(), STEP_ROWS),
+                    (values, step) -> result.encodeStep(values, step * STEP_ROWS, checkAborted),
+                    checkAborted);
             return result;
         } catch (IOException | RuntimeException | Error failure) {
             arena.close();
@@ -239,6 +251,18 @@ public final class GraphCodes implements AutoCloseable {
 
     private void setFact(int row, int index, double value) {
         facts.setAtIndex(ValueLayout.JAVA_FLOAT, (long) row * FACTS + index, (float) value);
+    }
+
+    private void encodeStep(FloatVectorValues vectors, int from, IORunnable checkAborted)
+            throws IOException {
+        var centered = new double[rowBytes];
+        var rounded = new short[rowBytes];
+        var planes = new short[rowBytes / Short.BYTES];
+        int to = from + Math.min(STEP_ROWS, vectors.size() - from);
+        for (int row = from; row < to; row++) {
+            checkAborted.run();
+            encode(row, vectors.vectorValue(row), centered, rounded, planes);
+        }
     }
 
     private void encode(

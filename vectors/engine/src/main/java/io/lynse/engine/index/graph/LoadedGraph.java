@@ -37,7 +37,13 @@ public final class LoadedGraph {
      */
     public LoadedGraph(Links links, GraphVectors vectors, IORunnable checkAborted)
             throws IOException {
-        this(links, vectors, BeamCalibration.factor(links, vectors, BEAM, checkAborted));
+        this(links, vectors, 1, checkAborted);
+    }
+
+    /** Measures the graph's recall on several threads, each of which calls {@code checkAborted}. */
+    public LoadedGraph(Links links, GraphVectors vectors, int threads, IORunnable checkAborted)
+            throws IOException {
+        this(links, vectors, BeamCalibration.factor(links, vectors, BEAM, threads, checkAborted));
     }
 
     /**

@@ -45,6 +45,7 @@ final class GraphMemory {
     /** The maximum number of queued graphs. The next search requests a rejected graph again. */
     private static final int QUEUE_MAX = 1_024;
 
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int IDLE_SECONDS = 5;
 
     /** A load alternates between the disk and the CPU, so it does not occupy a whole core. */
@@ -172,7 +173,7 @@ final class GraphMemory {
         var lease = new Lease(excess);
         try {
             lease.build = BuildMemory.await(builds, bytes - excess.offHeap, checkAborted);
-            lease.codes = GraphCodes.of(vectors, spec.metric(), checkAborted);
+            lease.codes = GraphCodes.of(vectors, spec.metric(), CORES, checkAborted);
             return lease;
         } catch (IOException | RuntimeException | Error failure) {
             lease.close();
@@ -181,7 +182,7 @@ final class GraphMemory {
     }
 
     /**
-     * Loads a segment's graph on the calling thread, if it fits. Failures are only logged.
+     * Loads a merged segment's graph on all cores, if it fits. Blocks, and only logs failures.
      *
      * @param replaced the memory of the graphs that this one replaces. They serve searches until
      *     the load ends, so the budgets can be exceeded by this much.
@@ -189,7 +190,7 @@ final class GraphMemory {
     void load(LeafReader segment, Size replaced, IORunnable checkAborted) {
         GraphReader graph = loadableGraph(segment);
         if (graph != null && graph.tryBeginLoad(this, segment))
-            load(segment, graph, replaced, checkAborted);
+            load(segment, graph, replaced, CORES, checkAborted);
     }
 
     /** Starts to load a segment's graph, unless it is loaded or does not fit. Does not block. */
@@ -238,7 +239,7 @@ final class GraphMemory {
             return;
         }
         try (AutoCloseable _ = segment::decRef) {
-            load(segment, graph, Size.ZERO, () -> abortIfUnused(segment, graph.latestSegment()));
+            load(segment, graph, Size.ZERO, 1, () -> abortIfUnused(segment, graph.latestSegment()));
         } catch (Exception failure) {
             log.atWarn()
                     .addKeyValue("segment", segment)
@@ -255,7 +256,11 @@ final class GraphMemory {
     }
 
     private void load(
-            LeafReader segment, GraphReader graph, Size replaced, IORunnable checkAborted) {
+            LeafReader segment,
+            GraphReader graph,
+            Size replaced,
+            int threads,
+            IORunnable checkAborted) {
         Size size = size(segment, graph.spec());
         if (!reserve(size, replaced)) {
             refuse(segment, graph, size);
@@ -263,7 +268,7 @@ final class GraphMemory {
         }
         var lease = new Lease(size);
         try {
-            graph.completeLoad(read(segment, graph, lease, checkAborted), lease);
+            graph.completeLoad(read(segment, graph, lease, threads, checkAborted), lease);
             lease = null;
         } catch (MergePolicy.MergeAbortedException aborted) {
             graph.cancelLoad();
@@ -280,13 +285,18 @@ final class GraphMemory {
 
     /** Reads the links, and reads or computes the codes and the beam factor. */
     private LoadedGraph read(
-            LeafReader segment, GraphReader graph, Lease lease, IORunnable checkAborted)
+            LeafReader segment,
+            GraphReader graph,
+            Lease lease,
+            int threads,
+            IORunnable checkAborted)
             throws IOException {
         Metric metric = graph.spec().metric();
         Links links = graph.readLinks(lease.links, checkAborted);
         FloatVectorValues vectors = graph.randomAccessVectors();
         if (!GraphCodes.supports(metric))
-            return new LoadedGraph(links, new GraphVectors(vectors, metric, null), checkAborted);
+            return new LoadedGraph(
+                    links, new GraphVectors(vectors, metric, null), threads, checkAborted);
         GraphCodeFile file = GraphCodeFile.of(segment, vectors.dimension(), metric);
         CalibratedCodes stored = file == null ? null : file.tryRead();
         if (stored != null) {
@@ -300,9 +310,15 @@ final class GraphMemory {
             return loaded;
         }
         GraphCodes codes =
-                GraphCodes.of(graph.getFloatVectorValues(RowDocument.VECTOR), metric, checkAborted);
+                GraphCodes.of(
+                        graph.getFloatVectorValues(RowDocument.VECTOR),
+                        metric,
+                        threads,
+                        checkAborted);
         lease.codes = codes;
-        var loaded = new LoadedGraph(links, new GraphVectors(vectors, metric, codes), checkAborted);
+        var loaded =
+                new LoadedGraph(
+                        links, new GraphVectors(vectors, metric, codes), threads, checkAborted);
         if (file != null) file.tryWrite(new CalibratedCodes(codes, loaded.beamFactor()));
         return loaded;
     }
