@@ -161,9 +161,12 @@ class Trial:
         """Returns the fastest setting that reaches the recall: a plain traversal, ACORN, or else exact search."""
         best = Setting(0)
         seconds = self.median_seconds(best, queries=5, rounds=1)
-        for acorn in [False, True] if self.condition else [False]:
-            # Twenty rescored candidates limit the recall to about 0.995.
-            found = self.smallest_beam(Setting(0, acorn, 2 if recall < 0.99 else 4), recall, 2 * seconds)
+        # Rescoring more candidates can allow a narrower beam for a high recall.
+        variants = [Setting(0, oversampling=4), Setting(0)] if recall >= 0.99 else [Setting(0)]
+        if self.condition:
+            variants.append(replace(variants[0], acorn=True))
+        for variant in variants:
+            found = self.smallest_beam(variant, recall, 1.5 * seconds)
             if found and (found_seconds := self.median_seconds(found, queries=100, rounds=1)) < seconds:
                 best, seconds = found, found_seconds
         return best
@@ -266,6 +269,7 @@ def search(options: argparse.Namespace, data: DataSet) -> None:
                 target=target,
                 beam=setting.beam or "exact",
                 acorn=setting.acorn,
+                oversampling=setting.oversampling,
                 recall=round(recall, 4),
                 p50_ms=round(1e3 * trial.median_seconds(setting, TIMED_QUERIES, rounds), 3),
             )

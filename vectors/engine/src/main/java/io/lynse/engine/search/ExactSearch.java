@@ -69,22 +69,14 @@ final class ExactSearch {
     }
 
     /**
-     * Runs a request that is expected to be short. Returns null instead if its index leaves a long
-     * scan, as for a zero query.
-     */
-    @Nullable List<List<TopRows.Hit>> runIfShort(ViewSearch request) throws IOException {
-        PendingScans pending = searchIndexes(List.of(request));
-        return request.areShort(pending.passes) ? finish(pending).getFirst() : null;
-    }
-
-    /**
      * @param first the first request, whose metric and index all requests have
      * @param passes the scans that remain, grouped by their vectors
      */
-    private record PendingScans(
+    record PendingScans(
             ViewSearch first, List<List<QueryScan>> scansByRequest, List<List<PartScan>> passes) {}
 
-    private static PendingScans searchIndexes(List<ViewSearch> requests) throws IOException {
+    /** The first half of {@link #run}. Another thread may {@link #finish} the result. */
+    static PendingScans searchIndexes(List<ViewSearch> requests) throws IOException {
         Metric metric = requests.getFirst().metric();
         var scansByRequest = new ArrayList<List<QueryScan>>(requests.size());
         var passes = new ArrayList<List<PartScan>>();
@@ -114,7 +106,7 @@ final class ExactSearch {
         return new PendingScans(requests.getFirst(), scansByRequest, passes);
     }
 
-    private List<List<List<TopRows.Hit>>> finish(PendingScans pending) throws IOException {
+    List<List<List<TopRows.Hit>>> finish(PendingScans pending) throws IOException {
         for (List<PartScan> all : pending.passes) {
             List<PartScan> pass = scanGraphCodes(all, pending.first);
             if (pass.isEmpty()) continue;

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
@@ -85,9 +84,10 @@ public final class Searcher {
                         memory,
                         deadline);
         if (request.isShort()) {
-            Optional<List<Hits>> found =
-                    pool.invokeShort(memory, deadline, () -> runIfShort(request));
-            if (found.isPresent()) return found.get();
+            ShortSearch started = pool.invokeShort(memory, deadline, () -> startShort(request));
+            if (started.hits != null) return started.hits;
+            return pool.invoke(
+                    memory, deadline, () -> view.runRetained(() -> finish(started.pending)));
         }
         if (request.isSharable() && queries.length < SharedScans.QUERIES_MAX) {
             return sharedScans.search(request);
@@ -156,15 +156,24 @@ public final class Searcher {
         return Math.min(rows, view.counts().live());
     }
 
-    private Optional<List<Hits>> runIfShort(ViewSearch request) throws IOException {
+    /**
+     * @param hits the results, or null if the index has left a long scan. That happens for a zero
+     *     query, and if the matches of a filter are far from the query.
+     */
+    private record ShortSearch(ExactSearch.PendingScans pending, @Nullable List<Hits> hits) {}
+
+    private ShortSearch startShort(ViewSearch request) throws IOException {
         return request.view()
                 .runRetained(
                         () -> {
-                            List<List<TopRows.Hit>> found = exact.runIfShort(request);
-                            return found == null
-                                    ? Optional.empty()
-                                    : Optional.of(hits(request, found));
+                            var pending = ExactSearch.searchIndexes(List.of(request));
+                            boolean isShort = request.areShort(pending.passes());
+                            return new ShortSearch(pending, isShort ? finish(pending) : null);
                         });
+    }
+
+    private List<Hits> finish(ExactSearch.PendingScans pending) throws IOException {
+        return hits(pending.first(), exact.finish(pending).getFirst());
     }
 
     private List<Hits> run(ViewSearch request) throws IOException {

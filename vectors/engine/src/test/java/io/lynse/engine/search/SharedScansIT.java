@@ -196,8 +196,12 @@ class SharedScansIT {
                         exactRequest.memory(),
                         exactRequest.deadline());
 
-        assertThat(exact.runIfShort(request)).isNull();
-        assertThat(exact.runIfShort(request.withQueries(0, 1))).hasSize(1);
+        assertThat(request.areShort(ExactSearch.searchIndexes(List.of(request)).passes()))
+                .isFalse();
+        ViewSearch single = request.withQueries(0, 1);
+        ExactSearch.PendingScans pending = ExactSearch.searchIndexes(List.of(single));
+        assertThat(single.areShort(pending.passes())).isTrue();
+        assertThat(exact.finish(pending).getFirst()).hasSize(1);
     }
 
     /** The batches are large enough for several threads. */
