@@ -28,7 +28,7 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
             SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException {
         int width = width(part, k, beam);
-        if (!usesGraph(part, k, width)) return null;
+        if (!usesGraph(part, width)) return null;
         return GraphSearch.candidates(
                 ((SegmentView) part.part()).reader(), query, width, k, part.bits(), part.size());
     }
@@ -36,9 +36,9 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     @Override
     public long cost(SearchedPart part, int k, int beam) {
         int width = width(part, k, beam);
-        if (!usesGraph(part, k, width)) return scanCost(part);
+        if (!usesGraph(part, width)) return scanCost(part);
         int rows = part.part().size();
-        long visits = GraphSearch.expectedVisits(width, k, part.size(), rows);
+        long visits = GraphSearch.expectedVisits(width, part.size(), rows);
         return Math.min(rows, visits * (hasCodes(part) ? ROWS_PER_CODE_VISIT : ROWS_PER_VISIT));
     }
 
@@ -72,16 +72,16 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     }
 
     /** A selective filter makes a scan faster than a graph search. */
-    private boolean usesGraph(SearchedPart part, int k, int width) {
-        return (part.selected() == null || !isScanFaster(k, width, part.size(), part.part().size()))
+    private boolean usesGraph(SearchedPart part, int width) {
+        return (part.selected() == null || !isScanFaster(width, part.size(), part.part().size()))
                 && part.part() instanceof SegmentView segment
                 && GraphSearch.hasGraph(segment.reader(), index.graph().metric());
     }
 
     /** A short scan is preferred even if it is a little slower, because it is exact. */
-    static boolean isScanFaster(int k, int width, int selectedRows, int rows) {
+    static boolean isScanFaster(int width, int selectedRows, int rows) {
         return selectedRows <= graphCost(width)
-                || GraphSearch.isCodeScanFaster(width, k, selectedRows, rows);
+                || GraphSearch.isCodeScanFaster(width, selectedRows, rows);
     }
 
     static long graphCost(int width) {

@@ -1,7 +1,7 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.graph.RowBatches;
+import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.index.kernels.AcceptRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;

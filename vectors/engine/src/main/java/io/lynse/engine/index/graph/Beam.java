@@ -30,13 +30,6 @@ final class Beam {
         next = 0;
     }
 
-    /** Lowers the number of nodes to keep, and removes the farthest nodes beyond it. */
-    void narrow(int newWidth) {
-        width = Math.min(width, newWidth);
-        size = Math.min(size, width);
-        next = Math.min(next, size);
-    }
-
     int size() {
         return size;
     }

@@ -154,13 +154,7 @@ final class BeamSearch {
             if (++steps % STEPS_PER_CHECKPOINT == 0) ComputePool.checkpoint();
             scorer.distances(batch, count, batchDistances);
             offerBatch(count, accepted);
-            if (filter != null) {
-                if (filter.givesUp(visitedCount, best.size())) return false;
-                int expanded = steps * STEP_NODES;
-                if (filter.narrows(expanded - STEP_NODES, expanded, best.size())) {
-                    best.narrow(filter.narrowBeam());
-                }
-            }
+            if (filter != null && filter.givesUp(visitedCount, best.size())) return false;
             count = expand(level);
             if (count < 0) return true;
         }

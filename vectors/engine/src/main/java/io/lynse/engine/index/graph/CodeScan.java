@@ -1,5 +1,6 @@
 package io.lynse.engine.index.graph;
 
+import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.index.kernels.ScanPacer;
 import io.lynse.model.index.Metric;
 

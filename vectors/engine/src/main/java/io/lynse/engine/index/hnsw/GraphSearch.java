@@ -1,6 +1,5 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.engine.index.graph.FilteredTraversal;
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
@@ -59,14 +58,13 @@ public final class GraphSearch {
     }
 
     /** Like {@link #expectedVisits(int)}, if only some rows may be returned. */
-    public static long expectedVisits(int beam, int k, int liveCount, int rows) {
-        double share = (double) Math.max(1, liveCount) / rows;
-        return (long) (FilteredTraversal.expectedExpansions(beam, k, share) * VISITS_PER_CANDIDATE);
+    public static long expectedVisits(int beam, int liveCount, int rows) {
+        return (long) ((double) expectedVisits(beam) * rows / Math.max(1, liveCount));
     }
 
     /** Returns whether scanning the codes of the rows that match a filter is the faster choice. */
-    public static boolean isCodeScanFaster(int beam, int k, int liveCount, int rows) {
-        return liveCount / CODES_PER_VISIT <= expectedVisits(beam, k, liveCount, rows);
+    public static boolean isCodeScanFaster(int beam, int liveCount, int rows) {
+        return liveCount / CODES_PER_VISIT <= expectedVisits(beam, liveCount, rows);
     }
 
     /** Returns whether the segment has a graph for this metric. */
@@ -130,7 +128,7 @@ public final class GraphSearch {
                             duplicates.isEmpty() ? 0 : tolerance,
                             Math.min(
                                     visitLimit,
-                                    visitsPerScan(beam, k, liveCount, reader.maxDoc())));
+                                    visitsPerScan(beam, liveCount, reader.maxDoc())));
             // A loaded graph has no unlinked nodes, so it needs no filter if all rows are live.
             documents = loaded.nearest(query, limits, live == null ? null : accepted, unlinked);
         }
@@ -156,8 +154,8 @@ public final class GraphSearch {
      * Returns the visits that take as long as a scan of the live rows. A search that gives up there
      * takes at most twice as long as the better choice. An ordinary search always has enough.
      */
-    static int visitsPerScan(int beam, int k, int liveCount, int rows) {
-        long ordinary = 2 * expectedVisits(beam, k, liveCount, rows);
+    static int visitsPerScan(int beam, int liveCount, int rows) {
+        long ordinary = 2 * expectedVisits(beam, liveCount, rows);
         return Math.clamp(Math.max(ordinary, liveCount / CODES_PER_VISIT), 0, Integer.MAX_VALUE);
     }
 

@@ -2,7 +2,7 @@ package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.CodeScan;
 import io.lynse.engine.index.graph.LoadedGraph;
-import io.lynse.engine.index.graph.RowBatches;
+import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.LeafReader;

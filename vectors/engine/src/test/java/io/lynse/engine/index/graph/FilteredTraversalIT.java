@@ -2,6 +2,7 @@ package io.lynse.engine.index.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.index.Distances;
 import io.lynse.model.index.Metric;
 

@@ -1,4 +1,4 @@
-package io.lynse.engine.index.graph;
+package io.lynse.engine.index.kernels;
 
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
@@ -11,7 +11,7 @@ public final class RowBatches {
     private static final int ROWS_MIN = 48;
 
     /** The length of the array for a batch. */
-    static final int CAPACITY = ROWS_MIN + Long.SIZE;
+    public static final int CAPACITY = ROWS_MIN + Long.SIZE;
 
     private final int rows;
     private final long @Nullable [] selected;
@@ -29,7 +29,7 @@ public final class RowBatches {
     }
 
     /** Writes the next rows to the start of the array, and returns their number: 0 at the end. */
-    int next(int[] batch) {
+    public int next(int[] batch) {
         int words = FixedBitSet.bits2words(rows);
         int count = 0;
         int word = nextWord;

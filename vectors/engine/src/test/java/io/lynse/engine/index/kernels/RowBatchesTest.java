@@ -1,4 +1,4 @@
-package io.lynse.engine.index.graph;
+package io.lynse.engine.index.kernels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
