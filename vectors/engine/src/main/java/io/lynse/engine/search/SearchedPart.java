@@ -1,8 +1,8 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.index.kernels.AcceptRows;
+import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.ViewPart;

@@ -16,10 +16,7 @@ class GraphCandidatesTest {
         "a tenth of a medium graph,               200,  50000,  500000, true",
         "a filter that keeps most rows,           200, 400000,  500000, false"
     })
-    void choosesTheFasterSearch(
-            String when, int width, int selected, int rows, boolean scans) {
-        assertThat(GraphCandidates.isScanFaster(width, selected, rows))
-                .as(when)
-                .isEqualTo(scans);
+    void choosesTheFasterSearch(String when, int width, int selected, int rows, boolean scans) {
+        assertThat(GraphCandidates.isScanFaster(width, selected, rows)).as(when).isEqualTo(scans);
     }
 }

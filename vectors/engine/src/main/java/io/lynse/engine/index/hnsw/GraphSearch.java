@@ -126,9 +126,7 @@ public final class GraphSearch {
                             beam,
                             k,
                             duplicates.isEmpty() ? 0 : tolerance,
-                            Math.min(
-                                    visitLimit,
-                                    visitsPerScan(beam, liveCount, reader.maxDoc())));
+                            Math.min(visitLimit, visitsPerScan(beam, liveCount, reader.maxDoc())));
             // A loaded graph has no unlinked nodes, so it needs no filter if all rows are live.
             documents = loaded.nearest(query, limits, live == null ? null : accepted, unlinked);
         }

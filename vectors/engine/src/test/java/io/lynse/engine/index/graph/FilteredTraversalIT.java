@@ -2,8 +2,8 @@ package io.lynse.engine.index.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.index.Distances;
+import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.FixedBitSet;
