@@ -13,6 +13,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;
 
@@ -46,6 +47,10 @@ import java.util.stream.IntStream;
 final class SearchBenchCommand implements Callable<Integer> {
 
     private static final int SECONDS_MAX = 600;
+    private static final int BEAM_MAX = 8_192;
+
+    /** A beam that leaves the choice to the index. */
+    private static final int DEFAULT_BEAM = 0;
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -79,6 +84,13 @@ final class SearchBenchCommand implements Callable<Integer> {
     private List<String> filters = new ArrayList<>();
 
     @Option(
+            names = "--recall",
+            paramLabel = "R",
+            split = ",",
+            description = "use the smallest beam with each of these recalls, not the default beam")
+    private List<Double> recalls = new ArrayList<>();
+
+    @Option(
             names = "--queries",
             paramLabel = "N",
             description = "number of queries for the recall, default ${DEFAULT-VALUE}")
@@ -107,6 +119,9 @@ final class SearchBenchCommand implements Callable<Integer> {
         }
         if (!(seconds >= 0 && seconds <= SECONDS_MAX)) {
             throw new ParameterException(commandLine, "--seconds must be from 0 to " + SECONDS_MAX);
+        }
+        if (!recalls.stream().allMatch(recall -> recall > 0 && recall <= 1)) {
+            throw new ParameterException(commandLine, "--recall must be above 0 and at most 1");
         }
         try {
             var workload = new SearchWorkload(data == null ? EngineBench.sample() : data, scale);
@@ -142,7 +157,7 @@ final class SearchBenchCommand implements Callable<Integer> {
                         : BenchNode.empty(engine, workload.dimension(), ElementType.FLOAT32);
         try {
             if (!exists) load(node, workload);
-            double buildSeconds = QueryLoad.seconds(() -> awaitIndex(node, !exists));
+            double buildSeconds = QueryLoad.seconds(() -> awaitIndex(node));
             if (!exists) {
                 node.engine().checkpoint();
                 Files.writeString(summary, shape);
@@ -175,15 +190,18 @@ final class SearchBenchCommand implements Callable<Integer> {
         node.engine().checkpoint();
     }
 
-    private static void awaitIndex(BenchNode node, boolean isNew) {
-        if (isNew) {
-            node.apply(
-                    EntryType.UPDATE_COLLECTION,
-                    UpdateCollection.newBuilder()
-                            .setCollectionId(BenchNode.COLLECTION.value())
-                            .setIndex(IndexSetting.newBuilder().setMode("HNSW-IP"))
-                            .build());
+    private void awaitIndex(BenchNode node) {
+        var setting = IndexSetting.newBuilder().setMode("HNSW-IP");
+        // A request can only raise the beam of the index. Changing that beam keeps the graph.
+        if (!recalls.isEmpty()) {
+            setting.setParameters(IndexParameters.newBuilder().setEfSearch(QueryLoad.K));
         }
+        node.apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder()
+                        .setCollectionId(BenchNode.COLLECTION.value())
+                        .setIndex(setting)
+                        .build());
         IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
         if (state.phase() == IndexState.Phase.FAILED) {
             throw new BenchFailedException("the index build failed: " + state.text());
@@ -193,28 +211,50 @@ final class SearchBenchCommand implements Callable<Integer> {
     /** Warms up all searches first, because each kind makes the JIT compile shared code again. */
     private void measure(
             BenchNode node, SearchWorkload workload, List<Searches> all, PrintWriter out) {
-        for (Searches searches : all) latencies(node, workload, searches);
-        out.println("| filter | matching rows | recall@10 | p50, ms | p99, ms |");
-        out.println("|---|---|---|---|---|");
+        var trials = new ArrayList<Trial>();
         for (Searches searches : all) {
-            double recall = recall(node, workload, searches);
-            Samples millis = latencies(node, workload, searches);
+            if (recalls.isEmpty()) trials.add(new Trial(searches, DEFAULT_BEAM));
+            for (double recall : recalls) {
+                trials.add(withSmallestBeam(node, workload, searches, recall));
+            }
+        }
+        List<Trial> distinct = trials.stream().distinct().toList();
+        for (Trial trial : distinct) latencies(node, workload, trial);
+        out.println("| filter | matching rows | recall@10 | p50, ms | p99, ms | beam |");
+        out.println("|---|---|---|---|---|---|");
+        for (Trial trial : distinct) {
+            double recall = recall(node, workload, trial);
+            Samples millis = latencies(node, workload, trial);
             out.printf(
                     Locale.ROOT,
-                    "| %s | %.1f%% | %.4f | %.3f | %.3f |%n",
-                    searches.name(),
-                    100.0 * searches.matchingRows() / workload.rows(),
+                    "| %s | %.1f%% | %.4f | %.3f | %.3f | %s |%n",
+                    trial.searches().name(),
+                    100.0 * trial.searches().matchingRows() / workload.rows(),
                     recall,
                     millis.median(),
-                    millis.percentile(99));
+                    millis.percentile(99),
+                    trial.beam() == DEFAULT_BEAM ? "default" : trial.beam());
             out.flush();
         }
     }
 
-    private static double recall(BenchNode node, SearchWorkload workload, Searches searches) {
+    private record Trial(Searches searches, int beam) {}
+
+    /** Finds the beam to within 8 or 6%. Returns the widest one if no beam has the recall. */
+    private static Trial withSmallestBeam(
+            BenchNode node, SearchWorkload workload, Searches searches, double recall) {
+        var trial = new Trial(searches, 16);
+        while (trial.beam() < BEAM_MAX && recall(node, workload, trial) < recall) {
+            trial = new Trial(searches, trial.beam() + Math.max(8, trial.beam() / 16));
+        }
+        return trial;
+    }
+
+    private static double recall(BenchNode node, SearchWorkload workload, Trial trial) {
+        Searches searches = trial.searches();
         long found = 0;
         for (int i = 0; i < searches.nearest().size(); i++) {
-            Ids hits = search(node, workload.query(i), searches);
+            Ids hits = search(node, workload.query(i), trial);
             for (int id : searches.nearest().get(i)) {
                 found += IntStream.range(0, hits.size()).filter(at -> hits.intAt(at) == id).count();
             }
@@ -222,26 +262,25 @@ final class SearchBenchCommand implements Callable<Integer> {
         return (double) found / QueryLoad.K / searches.nearest().size();
     }
 
-    private Samples latencies(BenchNode node, SearchWorkload workload, Searches searches) {
+    private Samples latencies(BenchNode node, SearchWorkload workload, Trial trial) {
         List<float[]> timed =
-                IntStream.range(0, Math.min(QueryLoad.QUERIES, searches.nearest().size()))
+                IntStream.range(0, Math.min(QueryLoad.QUERIES, trial.searches().nearest().size()))
                         .mapToObj(workload::query)
                         .toList();
         var millis = new Samples();
         long startNanos = System.nanoTime();
         do {
             for (float[] query : timed) {
-                millis.add(1e3 * QueryLoad.seconds(() -> search(node, query, searches)));
+                millis.add(1e3 * QueryLoad.seconds(() -> search(node, query, trial)));
             }
         } while (System.nanoTime() - startNanos < seconds * 1e9);
         return millis;
     }
 
-    private static Ids search(BenchNode node, float[] query, Searches searches) {
-        Query.Options options =
-                searches.where() == null
-                        ? QueryLoad.OPTIONS
-                        : QueryLoad.OPTIONS.where(new Condition(searches.where()));
+    private static Ids search(BenchNode node, float[] query, Trial trial) {
+        var options = new Query.Options(QueryLoad.K, false, trial.beam());
+        String where = trial.searches().where();
+        if (where != null) options = options.where(new Condition(where));
         return node.engine().search(BenchNode.COLLECTION, new Query(query, options)).ids();
     }
 }

@@ -32,11 +32,25 @@ class SearchBenchIT {
     }
 
     @Test
+    void findsASmallerBeamForALowerRecall() {
+        assertThat(run("--recall=0.5,1")).isZero();
+
+        var rows =
+                output.toString()
+                        .lines()
+                        .filter(line -> line.contains("%"))
+                        .map(line -> line.split(" *\\| *", -1))
+                        .toList();
+        assertThat(rows.getFirst()[6]).isEqualTo("16");
+        assertThat(rows.getLast()[3]).isEqualTo("1.0000");
+    }
+
+    @Test
     void rejectsAFilterWithoutMatches() {
         assertThat(run("--filter=share=2")).isEqualTo(CommandLine.ExitCode.USAGE);
     }
 
-    private int run(String filter) {
+    private int run(String option) {
         return new CommandLine(new SearchBenchCommand())
                 .setOut(new PrintWriter(output))
                 .setErr(new PrintWriter(new StringWriter()))
@@ -45,6 +59,6 @@ class SearchBenchIT {
                         "--directory=" + directory,
                         "--seconds=0",
                         "--queries=20",
-                        filter);
+                        option);
     }
 }
