@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.nio.file.ExtendedOpenOption;
+
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.store.ChecksumIndexInput;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -100,11 +103,20 @@ class SinglePassInputIT {
         return content;
     }
 
+    private boolean hasDirectIo() {
+        try {
+            FileChannel.open(path.resolve(NAME), ExtendedOpenOption.DIRECT).close();
+            return true;
+        } catch (IOException | UnsupportedOperationException refused) {
+            return false;
+        }
+    }
+
     private ChecksumIndexInput openDirect() throws IOException {
+        assumeTrue(hasDirectIo(), "the file system has no direct I/O");
         try (Directory directory = new MMapDirectory(path)) {
             ChecksumIndexInput in = SinglePassInput.open(directory, NAME, 0);
-            if (!(in instanceof SinglePassInput)) in.close();
-            assumeTrue(in instanceof SinglePassInput, "the file system has no direct I/O");
+            assertThat(in).isInstanceOf(SinglePassInput.class);
             return in;
         }
     }
