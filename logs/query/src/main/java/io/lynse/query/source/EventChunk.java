@@ -43,7 +43,7 @@ public interface EventChunk {
 
     /**
      * Returns true only if no row stores the text or has a marker that can hide it. The chunk
-     * probes its filters, and searches no values.
+     * probes its filters. Only its first search for a marker can read values.
      */
     default boolean lacks(RequiredText text) {
         return false;

@@ -29,7 +29,7 @@ import java.util.SplittableRandom;
 
 /**
  * A stream of generated request logs, with a segment and a memtable. The file of the segment is
- * deleted as soon as it is open, so a killed process leaves nothing behind. Not thread-safe.
+ * deleted as soon as it is open. Not thread-safe.
  */
 final class SyntheticStream implements EventSource, AutoCloseable {
     static final int EVENTS = 4_000;
