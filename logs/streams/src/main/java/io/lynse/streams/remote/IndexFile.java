@@ -9,6 +9,7 @@ import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.ChunkLayout;
 import io.lynse.streams.segment.ChunkLayout.ChunkPart;
 import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.HeapSegmentInput;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentIndex;
 import io.lynse.streams.segment.SegmentInput;
@@ -152,7 +153,8 @@ final class IndexFile {
         var tail = new byte[SegmentIndex.tailBytes(segment)];
         readHeader(object, input).get(TAIL_OFFSET, tail);
         return SegmentIndex.read(
-                new ObjectRange(input.name(), segment.bytes(), segment.bytes() - tail.length, tail),
+                new HeapSegmentInput(
+                        input.name(), segment.bytes(), segment.bytes() - tail.length, tail),
                 segment);
     }
 

@@ -10,6 +10,7 @@ import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.HeapSegmentInput;
 import io.lynse.streams.segment.SegmentObject;
 
 import org.jspecify.annotations.Nullable;
@@ -46,10 +47,10 @@ final class SegmentDownloads {
     }
 
     /** Reads a range. The caller verifies the checksums of the frames in it. */
-    ObjectRange read(SegmentObject object, ByteRange range) {
+    HeapSegmentInput read(SegmentObject object, ByteRange range) {
         var bytes = ByteBuffer.allocate(range.bytes());
         copy(object, range, bytes::put);
-        return new ObjectRange(
+        return new HeapSegmentInput(
                 locate(object), object.description().bytes(), range.offset(), bytes.array());
     }
 

@@ -8,6 +8,7 @@ import io.lynse.streams.segment.ChunkLayout;
 import io.lynse.streams.segment.ChunkLayout.ChunkPart;
 import io.lynse.streams.segment.ChunkLayout.ColumnName;
 import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.HeapSegmentInput;
 import io.lynse.streams.segment.SegmentIndex;
 import io.lynse.streams.segment.SegmentIndex.ChunkBytes;
 import io.lynse.streams.segment.SegmentInput;
@@ -186,7 +187,7 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
     ChunkBytes readUncached(ByteRange range) {
         Runnable releaseMemory = QueryWork.reserveBuffer(range.bytes());
         try {
-            ObjectRange bytes =
+            HeapSegmentInput bytes =
                     ScanWait.await(cache.start(() -> cache.downloads.read(remote.object(), range)));
             return new UncachedBytes(bytes, cache.downloads, releaseMemory);
         } catch (RuntimeException failure) {

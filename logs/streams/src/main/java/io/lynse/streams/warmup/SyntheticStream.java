@@ -12,6 +12,7 @@ import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.segment.Compression;
+import io.lynse.streams.segment.HeapSegmentInput;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentFile;
 import io.lynse.streams.segment.SegmentFileWriter;
@@ -28,8 +29,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A stream of generated request logs, with a segment and a memtable. The file of the segment is
- * deleted as soon as it is open. Not thread-safe.
+ * A stream of generated request logs, with a segment and a memtable. The segment is read from the
+ * heap, so its file is deleted at once. Not thread-safe.
  */
 final class SyntheticStream implements EventSource, AutoCloseable {
     static final int EVENTS = 4_000;
@@ -62,8 +63,10 @@ final class SyntheticStream implements EventSource, AutoCloseable {
         Path path = Files.createTempFile(directory, "lynse-warm-up-", ".segment");
         try {
             SegmentDescription description = write(path, compression);
+            byte[] bytes = Files.readAllBytes(path);
             for (int i = 0; i < OPENINGS; i++) {
-                stream.openings.add(SegmentFile.open(path, description, _ -> {}));
+                var input = new HeapSegmentInput("warm-up", bytes.length, 0, bytes);
+                stream.openings.add(SegmentFile.open(input, description, _ -> {}));
                 var _ = stream.openings.getLast().chunks();
             }
             return stream;

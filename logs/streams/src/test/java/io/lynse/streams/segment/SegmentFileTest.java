@@ -41,26 +41,6 @@ class SegmentFileTest {
     @TempDir Path directory;
     private final List<CorruptSegmentException> reported = new ArrayList<>();
 
-    private record MemoryInput(ByteBuffer bytes) implements SegmentInput {
-        @Override
-        public String name() {
-            return "memory";
-        }
-
-        @Override
-        public long length() {
-            return bytes.limit();
-        }
-
-        @Override
-        public void read(long position, byte[] into, int length) {
-            bytes.get((int) position, into, 0, length);
-        }
-
-        @Override
-        public void close() {}
-    }
-
     private static String id(long sequence) {
         return HexFormat.of().toHexDigits(sequence * 0x9E3779B97F4A7C15L);
     }
@@ -121,7 +101,9 @@ class SegmentFileTest {
         reported.clear();
         try (var segment =
                 SegmentFile.open(
-                        new MemoryInput(ByteBuffer.wrap(bytes)), description, reported::add)) {
+                        new HeapSegmentInput("memory", bytes.length, 0, bytes),
+                        description,
+                        reported::add)) {
             assertUnavailable(() -> readEverything(segment));
             assertThatThrownBy(() -> segment.verify(_ -> {}))
                     .isInstanceOf(CorruptSegmentException.class);

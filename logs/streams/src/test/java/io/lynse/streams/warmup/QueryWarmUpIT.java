@@ -6,14 +6,17 @@ import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.execution.ShardQueryStats;
 import io.lynse.streams.segment.Compression;
+import io.lynse.streams.segment.LocalSegmentInput;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 
 class QueryWarmUpIT {
     private final ShardQueryExecutor executor =
@@ -49,6 +52,23 @@ class QueryWarmUpIT {
                                     .open()
                                     .raw(0))
                     .contains("\"id\"");
+        }
+    }
+
+    @Test
+    void theSegmentStaysReadableWhileManyOthersAreOpened() throws IOException {
+        var others = new ArrayList<LocalSegmentInput>();
+        try (var stream = SyntheticStream.create(directory, Compression.LZ4)) {
+            Path other = Files.createFile(directory.resolve("other.segment"));
+            for (int i = 0; i < 1_000; i++) {
+                others.add(new LocalSegmentInput(other));
+                assertThat(others.getLast().length()).isZero();
+            }
+
+            var chunk = stream.snapshot().chunks("main", 0, Long.MAX_VALUE, 0).getFirst();
+            assertThat(chunk.open().raw(0)).contains("\"id\"");
+        } finally {
+            others.forEach(LocalSegmentInput::close);
         }
     }
 

@@ -1,18 +1,15 @@
-package io.lynse.streams.remote;
+package io.lynse.streams.segment;
 
-import io.lynse.streams.segment.CorruptSegmentException;
-import io.lynse.streams.segment.SegmentInput;
-
-/** A part of a remote segment on the heap. */
-final class ObjectRange implements SegmentInput {
+/** A segment, or a contiguous part of one, on the heap. */
+public final class HeapSegmentInput implements SegmentInput {
     private final String location;
-    private final long objectBytes;
+    private final long segmentBytes;
     private final long offset;
     private final byte[] bytes;
 
-    ObjectRange(String location, long objectBytes, long offset, byte[] bytes) {
+    public HeapSegmentInput(String location, long segmentBytes, long offset, byte[] bytes) {
         this.location = location;
-        this.objectBytes = objectBytes;
+        this.segmentBytes = segmentBytes;
         this.offset = offset;
         this.bytes = bytes;
     }
@@ -24,7 +21,7 @@ final class ObjectRange implements SegmentInput {
 
     @Override
     public long length() {
-        return objectBytes;
+        return segmentBytes;
     }
 
     @Override
