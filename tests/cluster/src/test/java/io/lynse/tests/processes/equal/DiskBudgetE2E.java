@@ -25,6 +25,13 @@ import java.util.Map;
 /** Nodes on small file systems, which neither new replicas nor the segment cache may fill. */
 class DiskBudgetE2E {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /**
+     * The members shrink for some seconds after a checkpoint, and a busy node measures them only
+     * every 30 s.
+     */
+    private static final Duration SIZES_SETTLE_TIME = Duration.ofSeconds(35);
+
     private static final long MIB = 1 << 20;
     private static final long SOFT_BYTES = 12 * MIB;
     private static final Map<String, String> WATERMARKS =
@@ -38,7 +45,7 @@ class DiskBudgetE2E {
     }
 
     @Test
-    void aDownNodeIsReplacedOnlyOnDisksWithSpace() throws IOException {
+    void aDownNodeIsReplacedOnlyOnDisksWithSpace() throws IOException, InterruptedException {
         try (var cluster = new EqualCluster("disk-budget-placement", 4, 4)) {
             for (int index = 0; index < 4; index++) {
                 Node node = cluster.withEnvironment(index, WATERMARKS);
@@ -50,6 +57,7 @@ class DiskBudgetE2E {
             var lines = new RandomLines(events);
             lines.sendMegabytes(60);
             checkpoint(api);
+            Thread.sleep(SIZES_SETTLE_TIME);
 
             // The node stops first, or balancing would move members to its larger disk.
             cluster.node(3).kill();
