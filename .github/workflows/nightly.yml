@@ -38,7 +38,7 @@ jobs:
     needs: build
     name: ${{ matrix.areas }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
