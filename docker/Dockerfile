@@ -27,10 +27,11 @@ FROM ${BASE_IMAGE} AS layers
 ARG SERVICE
 COPY --from=jars /src/${SERVICE}/target/${SERVICE}-app.jar /work/app.jar
 RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work/layers
-# Removes the parts of libraries that no service loads: ICU's locale data, the OpenSSL of Ratis's own gRPC transport,
-# and the compression libraries for macOS.
+# Removes the parts of libraries that no service loads: ICU's locale data, Ratis's own gRPC transport with its codecs
+# and OpenSSL, and the compression libraries for macOS.
 RUN java -cp '/work/layers/application/lib/*' io.lynse.aot.JarTrimmer /work/layers/dependencies/lib \
       'com/ibm/icu/impl/data/icudata/(coll|curr|lang|rbnf|region|translit|unit|zone)/.*' \
+      'org/apache/ratis/thirdparty/io/(grpc|netty/handler/codec)/.*' \
       'META-INF/native/.*ratis_thirdparty_netty_tcnative_.*' \
       'aircompressor/macos-.*'
 # The shard image also runs `bench engine`. The benchmark jar is small, because it uses the service's libraries.
