@@ -81,7 +81,11 @@ public final class JsonReader {
         this.in = new JsonInput(body, bodyBytes, memory);
         this.memory = memory;
         if (in.peek() == JsonInput.END) throw in.rejection("EOF while parsing a value");
-        this.json = FACTORY.createParser(ObjectReadContext.empty(), (DataInput) in);
+        try {
+            this.json = FACTORY.createParser(ObjectReadContext.empty(), (DataInput) in);
+        } catch (JacksonException incompleteByteOrderMark) {
+            throw in.rejection(incompleteByteOrderMark.getOriginalMessage());
+        }
         this.bodyBytes = bodyBytes;
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
@@ -23,6 +24,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +176,49 @@ class JsonReaderTest {
                         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ef", "efbb", "efbbbf", "ef7b7d", "efbb7b7d"})
+    void rejectsIncompleteByteOrderMarkAndMarkWithoutValue(String hex) {
+        assertThatThrownBy(() -> Write.read(HexFormat.of().parseHex(hex)))
+                .isInstanceOfSatisfying(
+                        PlainTextRejection.class,
+                        rejection -> assertThat(rejection.status()).isEqualTo(400));
+    }
+
+    @Test
+    void skipsByteOrderMark() {
+        assertThat(Write.read("\uFEFF{\"ids\":[1]}").ids()).isEqualTo(Ids.of(1));
+    }
+
+    @Test
+    void damagedBodyIsReadOrRejected() {
+        byte[] body =
+                """
+                {"database_name":"dé","x":[{"y":"z"},1.5],"vectors":[[1,-2e0]],"ids":[7,"s"],"k":3,\
+                "fields":[{"t":"😀","n":[null,true,-1.5,{"a":12}]}]}\
+                """
+                        .getBytes(StandardCharsets.UTF_8);
+        assertThat(Write.read(body).ids().toList()).hasSize(2);
+        for (int at = 0; at < body.length; at++) {
+            for (int value = 0; value < 256; value++) {
+                byte[] damaged = body.clone();
+                damaged[at] = (byte) value;
+                assertReadOrRejected(damaged);
+                assertReadOrRejected(Arrays.copyOf(damaged, at + 1));
+            }
+        }
+    }
+
+    private static void assertReadOrRejected(byte[] body) {
+        try {
+            Write.read(body);
+        } catch (RuntimeException error) {
+            assertThat(error)
+                    .as(() -> HexFormat.of().formatHex(body))
+                    .isInstanceOfAny(PlainTextRejection.class, LynseException.class);
+        }
+    }
+
     @Test
     void reportsLineAndColumn() {
         assertThatThrownBy(() -> Write.read("{\"database_name\":\"d\",\n \"vectors\":[[1,null]]}"))
@@ -197,8 +243,11 @@ class JsonReaderTest {
     private record Write(
             Map<String, String> texts, Vectors vectors, Ids ids, JsonReader.FieldRows fields) {
         static Write read(String body) {
-            byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-            return read(new ByteArrayInputStream(bytes), bytes.length);
+            return read(body.getBytes(StandardCharsets.UTF_8));
+        }
+
+        static Write read(byte[] body) {
+            return read(new ByteArrayInputStream(body), body.length);
         }
 
         static Write read(InputStream body, long length) {
