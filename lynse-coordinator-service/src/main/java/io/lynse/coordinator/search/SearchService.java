@@ -31,9 +31,11 @@ import java.util.List;
  */
 public final class SearchService {
 
-    /** The timeout of one search on one member. */
-    private static final AttemptTimeouts SEARCH_TIMEOUTS =
-            AttemptTimeouts.fixed(Duration.ofSeconds(5));
+    /**
+     * Any search can be a long scan, because its rows may not be indexed yet. Probes and hedges
+     * detect a hung member long before these timeouts.
+     */
+    private static final AttemptTimeouts TIMEOUTS = ReadService.FILTERED_TIMEOUTS;
 
     /** Extra time for each query of a batch, sized for ten million rows per group. */
     private static final Duration TIMEOUT_PER_QUERY = Duration.ofMillis(20);
@@ -73,7 +75,7 @@ public final class SearchService {
                 searchAllGroups(
                         collection,
                         kind(collection, collection.info().indexMode(), effective, 1),
-                        timeouts(effective.options()),
+                        TIMEOUTS,
                         memory,
                         context,
                         deadline,
@@ -105,10 +107,8 @@ public final class SearchService {
         // The last attempt may use the request's whole deadline.
         var timeouts =
                 new AttemptTimeouts(
-                        timeouts(options)
-                                .usual()
-                                .plus(TIMEOUT_PER_QUERY.multipliedBy(queries.count())),
-                        Duration.ofDays(1));
+                        TIMEOUTS.usual().plus(TIMEOUT_PER_QUERY.multipliedBy(queries.count())),
+                        TIMEOUTS.last());
         List<GroupHits> groupHits =
                 searchAllGroups(
                         collection,
@@ -139,12 +139,6 @@ public final class SearchService {
         return index != null && index.approximate() && first.options().allowsApproximation()
                 ? kind.approximatedFor(collection.id(), first.vector())
                 : kind;
-    }
-
-    private static AttemptTimeouts timeouts(Query.Options options) {
-        return options.where() == null && !options.exact()
-                ? SEARCH_TIMEOUTS
-                : ReadService.FILTERED_TIMEOUTS;
     }
 
     private List<GroupHits> searchAllGroups(
