@@ -20,6 +20,7 @@ import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Condition;
@@ -274,6 +275,12 @@ public final class InMemoryDatabases
             CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
         lastRead(reading);
         return find(name).stats();
+    }
+
+    @Override
+    public synchronized CollectionPart indexProgress(CollectionName name, Deadline deadline) {
+        CollectionStats stats = find(name).stats();
+        return CollectionPart.of(stats.rows(), stats.tombstones(), "exact").orElseThrow();
     }
 
     @Override

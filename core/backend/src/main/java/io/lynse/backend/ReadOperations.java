@@ -3,6 +3,7 @@ package io.lynse.backend;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
@@ -40,4 +41,10 @@ public interface ReadOperations {
      */
     CollectionStats stats(
             CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline);
+
+    /**
+     * Returns the size and the current index state of a collection, over all its groups and their
+     * in-sync members.
+     */
+    CollectionPart indexProgress(CollectionName name, Deadline deadline);
 }

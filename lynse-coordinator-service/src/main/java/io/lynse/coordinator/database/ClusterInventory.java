@@ -3,6 +3,7 @@ package io.lynse.coordinator.database;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.search.GroupParts;
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
@@ -10,7 +11,6 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionPart;
 import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Lists the collections in the metadata, with one parallel call to each shard group. */
+/** Lists the collections in the metadata, and calls their shard groups in parallel. */
 public final class ClusterInventory implements CollectionInventory {
     private static final AttemptTimeouts TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(3));
 
@@ -51,10 +51,11 @@ public final class ClusterInventory implements CollectionInventory {
     }
 
     private Map<CollectionId, CollectionPart> readParts(ShardGroupId group, Deadline deadline) {
-        return groups.read(
+        return GroupParts.read(
+                groups,
                 group,
                 TIMEOUTS,
-                new ReadContext(ReadContext.Consistency.DEFAULT, ReadContext.From.PRIMARY, true),
+                /* allowsPartial= */ true,
                 deadline,
                 (node, fence, attempt) ->
                         node.collectionParts(new GroupFence(group, fence.epoch()), attempt));

@@ -5,6 +5,7 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
@@ -59,5 +60,11 @@ final class ClusterReads implements ReadOperations {
             CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
         return catalog.withCollection(
                 name, collection -> reads.stats(collection, withFieldNames, reading, deadline));
+    }
+
+    @Override
+    public CollectionPart indexProgress(CollectionName name, Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> reads.indexProgress(collection, deadline));
     }
 }

@@ -2,10 +2,13 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.EntryOutcome;
+import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
+import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
@@ -84,6 +87,21 @@ public final class GroupCalls implements AutoCloseable {
             Deadline deadline,
             ReadAttempt<T> attempt) {
         return read(group, ReadKind.BULK, attemptTimeout, context, deadline, attempt);
+    }
+
+    /** Reads from every in-sync replica of a group in parallel, without retries. */
+    public <T> List<Result<T>> readFromReplicas(
+            ShardGroupId id, Deadline deadline, ReadAttempt<T> attempt) {
+        ShardGroupImage group = caller.image().group(id);
+        var fence = new ReadFence(id, group.epoch(), ReadFence.ReadConsistency.DEFAULT);
+        return inParallel(
+                group.activeMembers().stream().skip(1).toList(),
+                replica ->
+                        caller.call(
+                                new GroupFence(id, group.epoch()),
+                                replica.uri(),
+                                Needs.ANY_MEMBER,
+                                node -> attempt.run(node, fence, deadline)));
     }
 
     public ReadCounts readCounts() {

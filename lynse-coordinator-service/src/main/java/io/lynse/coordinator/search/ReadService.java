@@ -10,6 +10,8 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -281,6 +284,28 @@ public final class ReadService {
                                 (node, fence, attempt) ->
                                         node.describe(
                                                 fence, collection.id(), withFieldNames, attempt)));
+    }
+
+    /** Returns the size and the index state of a collection, summed over all groups. */
+    public CollectionPart indexProgress(CollectionImage collection, Deadline deadline) {
+        CollectionId id = collection.id();
+        GroupCalls.ReadAttempt<Map<CollectionId, CollectionPart>> describe =
+                (node, fence, attempt) -> Map.of(id, node.collectionPart(fence, id, attempt));
+        var reports =
+                groups.allOrThrow(
+                        collection.table().groups(),
+                        group ->
+                                GroupParts.read(
+                                        groups,
+                                        group,
+                                        LOOKUP_TIMEOUTS,
+                                        /* allowsPartial= */ false,
+                                        deadline,
+                                        describe));
+        return reports.stream()
+                .flatMap(parts -> parts.values().stream())
+                .reduce(CollectionPart::plus)
+                .orElseThrow();
     }
 
     static CollectionStats combineStats(CollectionImage collection, List<CollectionStats> groups) {

@@ -380,17 +380,20 @@ public final class ShardClient {
 
     public CollectionStats describe(
             ReadFence fence, CollectionId collection, boolean withFieldNames, Deadline deadline) {
+        return calls.decode(
+                collectionState(fence, collection, withFieldNames, deadline), Wire::stats);
+    }
+
+    private CollectionState collectionState(
+            ReadFence fence, CollectionId collection, boolean withFieldNames, Deadline deadline) {
         var request =
                 DescribeCollectionRequest.newBuilder()
                         .setFence(fence.toMessage())
                         .setCollectionId(collection.value())
                         .setWithFieldNames(withFieldNames)
                         .build();
-        return calls.decode(
-                calls.call(
-                        CallErrors.Kind.READ,
-                        () -> calls.stub(deadline).describeCollection(request)),
-                Wire::stats);
+        return calls.call(
+                CallErrors.Kind.READ, () -> calls.stub(deadline).describeCollection(request));
     }
 
     /** Waits up to {@code wait} for the node to finish building the collection's index. */
@@ -441,6 +444,23 @@ public final class ShardClient {
                 parameters,
                 vectorFields,
                 access);
+    }
+
+    /** Returns the size and the index state of one collection. */
+    public CollectionPart collectionPart(
+            ReadFence fence, CollectionId collection, Deadline deadline) {
+        return calls.decode(
+                collectionState(fence, collection, false, deadline),
+                state ->
+                        CollectionPart.of(
+                                        state.getRows(),
+                                        state.getTombstones(),
+                                        state.getIndexState())
+                                .orElseThrow(
+                                        () ->
+                                                new IllegalArgumentException(
+                                                        "unknown index state: "
+                                                                + state.getIndexState())));
     }
 
     /** Returns the size and the index state of each collection that is available on the node. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Context;
 import io.lynse.coordinator.metadata.InMemoryAuthority;
+import io.lynse.coordinator.search.GroupParts;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
@@ -19,6 +20,9 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionPart;
+import io.lynse.model.CollectionPart.IndexPhase;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
 import io.lynse.model.ReadContext.Consistency;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -117,6 +122,38 @@ class GroupReadsTest {
         assertThat(context.unconfirmed()).isEmpty();
         assertThat(calls.readCounts().byPrimary()).isEqualTo(1);
         assertThat(calls.readCounts().retries()).isZero();
+    }
+
+    @Test
+    void anIndexIsReadyOnlyIfEveryInSyncMemberReportsIt() {
+        assertThat(indexWithReplica(_ -> "ready, 88 of 90 rows"))
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.READY, 5, null));
+        assertThat(indexWithReplica(_ -> "building, scanning 70 rows"))
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.BUILDING, 70, null));
+        assertThat(indexWithReplica(_ -> "exact: disk full"))
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.EXACT, 90, "disk full"));
+        assertThat(indexWithReplica(_ -> fails(UNAVAILABLE)).indexPhase())
+                .isEqualTo(IndexPhase.BUILDING);
+    }
+
+    private CollectionPart indexWithReplica(Node b) {
+        var parts =
+                GroupParts.read(
+                        calls,
+                        SG0,
+                        AttemptTimeouts.fixed(LONG),
+                        false,
+                        Deadline.after(LONG),
+                        (node, fence, _) -> {
+                            String state =
+                                    node.address().uri().equals(A.uri())
+                                            ? "ready, 85 of 90 rows"
+                                            : b.respond(fence);
+                            return Map.of(
+                                    new CollectionId(1),
+                                    CollectionPart.of(90, 0, state).orElseThrow());
+                        });
+        return parts.values().iterator().next();
     }
 
     @Test

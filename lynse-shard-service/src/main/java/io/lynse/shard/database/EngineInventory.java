@@ -5,6 +5,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
+import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
@@ -31,10 +32,7 @@ public final class EngineInventory implements CollectionInventory {
         for (CollectionInfo info : engine.catalog().collections()) {
             var parts = new HashMap<String, CollectionPart>();
             try {
-                CollectionStats stats = engine.stats(info.id(), false);
-                String indexState = engine.indexState(info.id()).text();
-                CollectionPart.of(stats.rows(), stats.tombstones(), indexState)
-                        .ifPresent(part -> parts.put(GROUP, part));
+                parts.put(GROUP, part(engine, info.id()));
             } catch (LynseException failed) {
                 // The collection was dropped after the catalog was read.
                 if (failed.error() instanceof LynseError.NotFound) continue;
@@ -43,5 +41,11 @@ public final class EngineInventory implements CollectionInventory {
             overviews.add(new CollectionOverview(info, List.of(GROUP), parts));
         }
         return overviews;
+    }
+
+    static CollectionPart part(Engine engine, CollectionId id) {
+        CollectionStats stats = engine.stats(id, false);
+        return CollectionPart.of(stats.rows(), stats.tombstones(), engine.indexProgress(id).text())
+                .orElseThrow();
     }
 }

@@ -6,6 +6,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
@@ -76,5 +77,10 @@ final class EngineReads implements ReadOperations {
             CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
         membership.checkDirectRead(reading);
         return engine.stats(catalog.collectionId(name), withFieldNames);
+    }
+
+    @Override
+    public CollectionPart indexProgress(CollectionName name, Deadline deadline) {
+        return EngineInventory.part(engine, catalog.collectionId(name));
     }
 }

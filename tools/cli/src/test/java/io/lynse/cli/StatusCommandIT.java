@@ -79,6 +79,21 @@ class StatusCommandIT {
     }
 
     @Test
+    void showsTheRowsThatAreNotIndexedYet() {
+        String collections =
+                """
+                {"data": {"collections": [
+                  {"database": "db", "name": "new", "rows": 9000, "index_state": "building", "unindexed_rows": 7000},
+                  {"database": "db", "name": "old", "rows": 9000, "index_state": "ready", "unindexed_rows": 5}]}}
+                """;
+        server.on("/api/v1/collections", _ -> Response.error(200, collections));
+        assertThat(run("--check")).isZero();
+        assertThat(out.toString())
+                .contains("indexing db/new: 7,000 of 9,000 rows")
+                .doesNotContain("db/old");
+    }
+
+    @Test
     void waitOutlastsFailuresAndPrintsOnlyTheLastStatus() {
         var responses =
                 List.of(Response.error(503, ""), health("degraded"), health("healthy")).iterator();

@@ -7,7 +7,6 @@ import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.filter.ValueReader;
-import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexStats;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.named.NamedVectorSearcher;
@@ -406,11 +405,7 @@ final class CollectionReader {
                 id,
                 (info, view) -> {
                     Collection collection = collections.get(id);
-                    HnswIndex wanted = collection.index();
-                    long unlinked =
-                            wanted == null
-                                    ? 0
-                                    : Searcher.unlinkedRows(view, wanted.graph().metric());
+                    long unlinked = collection.indexProgress(view).unlinked();
                     return new IndexStats(
                             collection.indexState(), collection.indexBuilds(), unlinked);
                 });

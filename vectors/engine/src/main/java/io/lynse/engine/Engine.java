@@ -61,6 +61,7 @@ import io.lynse.storage.log.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -616,13 +617,31 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
+     * Returns how many of the live rows are indexed, as of the last applied entry. Unlike in {@link
+     * #indexState}, the phase is BUILDING whenever a build is due or running, or a graph is being
+     * loaded.
+     *
+     * @throws LynseException NotFound or Unavailable
+     */
+    public IndexState indexProgress(CollectionId id) {
+        VectorDataset dataset = dataset();
+        var collection = dataset.collections.get(id);
+        try (var view = collection.view()) {
+            return collection.indexProgress(view).and(dataset.codeIndexer.progress(id, view));
+        } catch (IOException failure) {
+            throw collection.reportFailure(failure);
+        }
+    }
+
+    /**
      * Returns whether searches are slower than usual, because the index is being built or loaded.
      *
      * @throws LynseException NotFound or Unavailable
      */
     public boolean isIndexCold(CollectionId id) {
         return indexState(id).phase() == IndexState.Phase.BUILDING
-                || dataset().collections.get(id).isLoadingGraph();
+                || dataset().collections.get(id).isLoadingGraph()
+                || indexProgress(id).isFarBehind();
     }
 
     /**

@@ -39,6 +39,35 @@ class HnswIndexIT {
     }
 
     @Test
+    void rowsThatWaitForABuildAreReportedAndMakeTheIndexCold() {
+        try (var test = new TestEngine(directory)) {
+            Engine engine = test.engine();
+            CollectionId id = hnsw.createFilled(test);
+            build(test, id, "HNSW-L2");
+            test.bulkAdd(id, hnsw.vectors(10));
+            assertThat(engine.indexProgress(id))
+                    .isEqualTo(new IndexState(Phase.READY, ROWS + 10, ROWS, null));
+
+            // A node runs one build at a time.
+            CollectionId blocker =
+                    test.create("blocker", HnswFixture.DIMENSION, ElementType.FLOAT32);
+            test.bulkAdd(blocker, hnsw.vectors(ROWS));
+            HnswFixture.startSlowBuild(test, blocker);
+            await().atMost(Duration.ofMinutes(1)).until(() -> engine.indexBuilds().started() == 2);
+            test.bulkAdd(id, hnsw.vectors(3 * ROWS));
+            assertThat(engine.indexProgress(id))
+                    .isEqualTo(new IndexState(Phase.BUILDING, 4 * ROWS + 10, ROWS, null));
+            assertThat(engine.isIndexCold(id)).isTrue();
+
+            test.setIndex(blocker, null, false);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.indexProgress(id).phase() == Phase.READY);
+            assertThat(engine.indexProgress(id).unlinked()).isZero();
+            assertThat(engine.isIndexCold(id)).isFalse();
+        }
+    }
+
+    @Test
     void aRemovedIndexLeavesExactSearch() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createFilled(engine);

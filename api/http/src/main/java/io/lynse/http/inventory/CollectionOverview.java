@@ -42,6 +42,7 @@ public record CollectionOverview(
         json.put("vector_bytes", complete ? sum(CollectionPart::rows) * rowBytes : null);
         json.put("index_mode", (mode == null ? IndexMode.DEFAULT : mode).text());
         json.put("index_state", complete ? indexPhase().text() : null);
+        json.put("unindexed_rows", complete ? sum(CollectionPart::unindexedRows) : null);
         json.put("index_problem", indexProblem());
         json.put("groups", groups.stream().map(this::groupJson).toList());
         json.put("unavailable_groups", unavailable);

@@ -86,7 +86,7 @@ Status:
         data:
           collections:
             - {database: string, name: string, description: string|null, dim: integer, dtype: string, rows: integer|null, deleted_rows: integer|null,
-               vector_bytes: integer|null, index_mode: string, index_state: string|null, index_problem: string|null,
+               vector_bytes: integer|null, index_mode: string, index_state: string|null, unindexed_rows: integer|null, index_problem: string|null,
                groups: [{group: string, rows: integer|null}], unavailable_groups: [string]}
 
 Retention:

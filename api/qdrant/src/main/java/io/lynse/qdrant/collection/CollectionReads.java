@@ -2,6 +2,7 @@ package io.lynse.qdrant.collection;
 
 import io.lynse.backend.Backend;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.Condition;
 import io.lynse.model.page.RowScope;
 import io.lynse.qdrant.model.Call;
@@ -66,15 +67,18 @@ public final class CollectionReads {
     public GetCollectionInfoResponse describe(GetCollectionInfoRequest request, Call call) {
         Schema schema = schemas.load(request.getCollectionName(), call);
         long points = count(schema, null, call);
-        // Every point is searchable as soon as it is written, so the status is always green.
+        CollectionPart progress = backend.reads().indexProgress(schema.name(), call.deadline());
+        String problem = progress.indexProblem();
+        var optimizer = OptimizerStatus.newBuilder().setOk(problem == null);
+        if (problem != null) optimizer.setError(problem);
         CollectionInfo.Builder info =
                 CollectionInfo.newBuilder()
-                        .setStatus(CollectionStatus.Green)
-                        .setOptimizerStatus(OptimizerStatus.newBuilder().setOk(true))
+                        .setStatus(status(progress))
+                        .setOptimizerStatus(optimizer)
                         .setSegmentsCount(1)
                         .setUpdateQueue(UpdateQueueInfo.newBuilder().setLength(0))
                         .setPointsCount(points)
-                        .setIndexedVectorsCount(points)
+                        .setIndexedVectorsCount(Math.min(points, progress.indexedRows()))
                         .setConfig(config(schema));
         schema.payloadIndexes()
                 .forEach(
@@ -90,6 +94,13 @@ public final class CollectionReads {
                                                                 call))
                                                 .build()));
         return GetCollectionInfoResponse.newBuilder().setResult(info).build();
+    }
+
+    private static CollectionStatus status(CollectionPart progress) {
+        if (progress.indexProblem() != null) return CollectionStatus.Red;
+        return progress.indexPhase() == CollectionPart.IndexPhase.BUILDING
+                ? CollectionStatus.Yellow
+                : CollectionStatus.Green;
     }
 
     private long count(Schema schema, @Nullable Condition where, Call call) {

@@ -118,6 +118,7 @@ class OverviewRoutesIT {
         api.call("/build_index", body(Map.of("index_mode", "HNSW-L2")));
         assertThat(collection(api).required("index_mode").asString()).isEqualTo("HNSW-L2");
         assertThat(collection(api).required("index_state").asString()).isEqualTo("ready");
+        assertThat(collection(api).required("unindexed_rows").asInt()).isEqualTo(ROWS - 1);
     }
 
     private static void assertHasMemoryPlan(JsonNode process) {

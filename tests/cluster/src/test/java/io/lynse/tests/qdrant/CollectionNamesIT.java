@@ -125,7 +125,7 @@ class CollectionNamesIT {
         return "/collections/" + UriUtils.encodePathSegment(name, StandardCharsets.UTF_8);
     }
 
-    private static ApiResponse send(Api api, String method, String path, String singleQuoted)
+    static ApiResponse send(Api api, String method, String path, String singleQuoted)
             throws IOException {
         return api.send(
                 method,

@@ -42,6 +42,7 @@ final class StatusDetail {
             addSection(
                     lines, List.of(ReshardingText.suggestion(each), ReshardingText.command(each)));
         }
+        addSection(lines, snapshot.indexBuildLines());
         addSection(lines, ObjectStoreSummary.lines(status));
         return lines.stream().map(TerminalText::escape).toList();
     }

@@ -117,6 +117,7 @@ final class StatusScreen {
                 limit(
                         snapshot.reshardings().valueStream().map(ReshardingText::progress).toList(),
                         "reshardings"));
+        lines.addAll(limit(snapshot.indexBuildLines(), "index builds"));
         lines.addAll(ObjectStoreSummary.compactLines(status));
         String data =
                 snapshot.isStandalone()

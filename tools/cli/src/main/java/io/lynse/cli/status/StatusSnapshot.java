@@ -14,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param standaloneVersion the version of a standalone node, or an empty string
  * @param coordinator the {@code params} of {@code /coordinator_status}, in a cluster of shard nodes
  * @param reshardings the running reshardings, with their progress if the leader has responded
+ * @param indexBuilds the entries of {@code /api/v1/collections} whose index is being built
  */
 record StatusSnapshot(
         JsonNode info,
@@ -33,7 +35,8 @@ record StatusSnapshot(
         JsonNode health,
         String standaloneVersion,
         JsonNode coordinator,
-        JsonNode reshardings) {
+        JsonNode reshardings,
+        List<JsonNode> indexBuilds) {
 
     static StatusSnapshot fetch(LynseClient client) {
         JsonNode missing = MissingNode.getInstance();
@@ -57,7 +60,45 @@ record StatusSnapshot(
                 health,
                 self.at("/data/version").asString(""),
                 coordinator,
-                reshardings(client, status));
+                reshardings(
+                        client,
+                        status), // Listing the collections would wait for the groups that are down.
+                health.path("status").asString("").equals("down")
+                        ? List.of()
+                        : indexBuilds(client));
+    }
+
+    /** The status must also work while the collections cannot be listed. */
+    private static List<JsonNode> indexBuilds(LynseClient client) {
+        try {
+            return client.getIfPresent("/api/v1/collections")
+                    .at("/data/collections")
+                    .valueStream()
+                    .filter(each -> each.path("index_state").asString("").equals("building"))
+                    .toList();
+        } catch (HttpStatusException | LynseUnreachable unavailable) {
+            return List.of();
+        }
+    }
+
+    /** Describes each index build in one line. The caller escapes the text. */
+    List<String> indexBuildLines() {
+        return indexBuilds.stream().map(StatusSnapshot::indexBuildLine).toList();
+    }
+
+    private static String indexBuildLine(JsonNode collection) {
+        String line =
+                "indexing %s/%s"
+                        .formatted(
+                                collection.path("database").asString("?"),
+                                collection.path("name").asString("?"));
+        if (!collection.hasNonNull("unindexed_rows")) return line;
+        return String.format(
+                Locale.ROOT,
+                "%s: %,d of %,d rows are not indexed yet",
+                line,
+                collection.path("unindexed_rows").asLong(0),
+                collection.path("rows").asLong(0));
     }
 
     /** Only the leader knows the progress, and the status must also work without a leader. */
@@ -174,6 +215,7 @@ record StatusSnapshot(
         json.putArray("reshardings").addAll(reshardings.valueStream().toList());
         json.putArray("reshard_suggestions")
                 .addAll(status.path("reshard_suggestions").valueStream().toList());
+        json.putArray("index_builds").addAll(indexBuilds);
         json.put("collection_count", isStandalone() ? null : info.path("collections").size());
         for (String key :
                 List.of("index_count", "events", "pending_uploads", "object_store", "restore")) {

@@ -19,7 +19,7 @@ class StatusScreenTest {
     private final ObjectNode status = JsonNodeFactory.instance.objectNode();
     private final ObjectNode health = JsonNodeFactory.instance.objectNode();
     private final StatusSnapshot snapshot =
-            new StatusSnapshot(info, status, health, "", MISSING, MISSING);
+            new StatusSnapshot(info, status, health, "", MISSING, MISSING, List.of());
 
     @Test
     void coordinatorsAreListedWithTheirVersions() {
@@ -36,7 +36,8 @@ class StatusScreenTest {
 
         assertThat(
                         StatusScreen.lines(
-                                new StatusSnapshot(info, status, health, "", coordinator, MISSING),
+                                new StatusSnapshot(
+                                        info, status, health, "", coordinator, MISSING, List.of()),
                                 true))
                 .contains("coordinators: http://x:1 0.2.0, http://y:1 unknown");
     }
@@ -139,7 +140,7 @@ class StatusScreenTest {
         addCluster(-1);
         info.withArray("degraded_reasons").add("one owner");
         info.withArray("degraded_codes").add("metadata_not_replicated");
-        var older = new StatusSnapshot(info, MISSING, MISSING, "", MISSING, MISSING);
+        var older = new StatusSnapshot(info, MISSING, MISSING, "", MISSING, MISSING, List.of());
         assertThat(older.level()).isEqualTo(HealthLevel.HEALTHY);
         info.withArray("degraded_reasons").add("b is down");
         assertThat(StatusScreen.lines(older, false))

@@ -3,6 +3,7 @@ package io.lynse.engine.codeindex;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.IndexStats;
+import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.model.CollectionId;
@@ -111,6 +112,31 @@ public final class CodeIndexer implements AutoCloseable {
         Coverage coverage = inspect(id, keys, false);
         // A few new segments do not make an index unready.
         return state(coverage, waiters.containsKey(id) || coverage.pending > coverage.indexed);
+    }
+
+    /** Returns the progress of all code indexes for the live rows of a view. */
+    public IndexState progress(CollectionId id, ReadView view) {
+        List<VectorIndexKey<?>> keys = collections.wanted(id);
+        if (keys.isEmpty()) return NO_INDEX;
+        int memtableRows = view.memtables().stream().mapToInt(MemtableView::size).sum();
+        long unindexed = memtableRows;
+        var coverage = new Coverage();
+        for (SegmentView segment : view.segments()) {
+            long indexedBefore = coverage.indexed;
+            long missingBefore = coverage.pending + coverage.refused;
+            for (VectorIndexKey<?> key : keys) {
+                if (segment.size() >= key.rowsMin()) count(segment, key, coverage);
+            }
+            if (coverage.indexed == indexedBefore
+                    || coverage.pending + coverage.refused > missingBefore)
+                unindexed += segment.maxLiveRows();
+        }
+        boolean building =
+                coverage.pending > 0
+                        || keys.stream().anyMatch(key -> memtableRows >= key.rowsMin());
+        IndexState state = state(coverage, building);
+        long live = view.counts().live();
+        return new IndexState(state.phase(), live, Math.max(0, live - unindexed), state.problem());
     }
 
     /**

@@ -456,6 +456,11 @@ public final class Collection implements AutoCloseable {
         return index.state();
     }
 
+    /** Returns the progress of the graph for the live rows of one of this collection's views. */
+    public IndexState indexProgress(ReadView view) {
+        return index.progress(view);
+    }
+
     public boolean isLoadingGraph() {
         return index.isLoadingGraph();
     }

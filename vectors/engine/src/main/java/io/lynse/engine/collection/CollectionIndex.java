@@ -2,8 +2,13 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphMerges;
+import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.memtable.MemtableView;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.DirectoryReader;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +43,23 @@ final class CollectionIndex {
 
     IndexState state() {
         return merges.withMemoryProblem(state);
+    }
+
+    /** Returns the progress of the graph for the live rows of a view. */
+    IndexState progress(ReadView view) {
+        HnswIndex index = requested;
+        IndexState current = state();
+        if (index == null) return current;
+        int memtableRows = view.memtables().stream().mapToInt(MemtableView::size).sum();
+        boolean building =
+                current.phase() != IndexState.Phase.FAILED
+                        && (merges.isBuildDue(view.reader(), memtableRows) || isLoadingGraph());
+        long live = view.counts().live();
+        return new IndexState(
+                building ? IndexState.Phase.BUILDING : current.phase(),
+                live,
+                live - unlinkedRows(view, index.graph().metric()),
+                current.problem());
     }
 
     boolean isLoadingGraph() {
@@ -81,5 +103,18 @@ final class CollectionIndex {
     /** Releases callers that are waiting for the index. */
     void close() {
         built.complete(state);
+    }
+
+    /**
+     * Returns an upper bound for the live rows that a graph search must still scan, because no
+     * graph for the metric covers them.
+     */
+    private static long unlinkedRows(ReadView view, Metric metric) {
+        long rows = 0;
+        for (SegmentView segment : view.segments()) {
+            if (!GraphSearch.hasGraph(segment.reader(), metric)) rows += segment.maxLiveRows();
+        }
+        for (MemtableView memtable : view.memtables()) rows += memtable.size();
+        return Math.min(rows, view.counts().live());
     }
 }

@@ -2,12 +2,9 @@ package io.lynse.engine.search;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.SegmentVectors;
-import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -141,19 +138,6 @@ public final class Searcher {
                                 query));
         best.sort(Comparator.comparingInt(TopRows.Hit::row));
         for (TopRows.Hit hit : best) found.accept(hit.row(), hit.score());
-    }
-
-    /**
-     * Returns an upper bound for the live rows that a graph search must still scan, because no
-     * graph for the metric covers them.
-     */
-    public static long unlinkedRows(ReadView view, Metric metric) {
-        long rows = 0;
-        for (SegmentView segment : view.segments()) {
-            if (!GraphSearch.hasGraph(segment.reader(), metric)) rows += segment.maxLiveRows();
-        }
-        for (MemtableView memtable : view.memtables()) rows += memtable.size();
-        return Math.min(rows, view.counts().live());
     }
 
     /**

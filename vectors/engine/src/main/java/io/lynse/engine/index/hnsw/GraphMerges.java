@@ -208,24 +208,42 @@ public final class GraphMerges {
     public IndexState state(DirectoryReader reader) {
         GraphSpec spec = requested;
         if (spec == null) return IndexState.NONE;
-        var segments = new ArrayList<GraphPlan.Segment>();
-        for (LeafReaderContext leaf : reader.leaves()) {
-            if (leaf.reader() instanceof SegmentReader segment) {
-                segments.add(segment(segment.getSegmentInfo(), segment.numDocs(), spec, false));
-            }
-        }
+        List<GraphPlan.Segment> segments = segments(reader, spec);
         long rows = segments.stream().mapToLong(GraphPlan.Segment::live).sum();
-        long linked =
-                segments.stream()
-                        .filter(GraphPlan.Segment::graph)
-                        .mapToLong(GraphPlan.Segment::live)
-                        .sum();
+        long linked = linkedRows(segments);
         Failure failed = failure;
         IndexState.Problem problem = failed == null ? null : failed.problem;
         GraphPlan plan = GraphPlan.of(segments, spec.m(), builds.heapMax(), rowsMax());
         if (problem == null && plan instanceof GraphPlan.TooLarge large) problem = tooLarge(large);
         return new IndexState(
                 advancePhase(plan, segments, linked, problem != null), rows, linked, problem);
+    }
+
+    /** Returns whether a graph merge is running or due, or becomes due with the next flush. */
+    public boolean isBuildDue(DirectoryReader reader, int memtableRows) {
+        GraphSpec spec = requested;
+        if (spec == null) return false;
+        var segments = new ArrayList<>(segments(reader, spec));
+        segments.add(new GraphPlan.Segment("memtable", memtableRows, memtableRows, false, false));
+        return GraphPlan.of(segments, spec.m(), builds.heapMax(), rowsMax())
+                instanceof GraphPlan.Merge;
+    }
+
+    private static List<GraphPlan.Segment> segments(DirectoryReader reader, GraphSpec spec) {
+        var segments = new ArrayList<GraphPlan.Segment>();
+        for (LeafReaderContext leaf : reader.leaves()) {
+            if (leaf.reader() instanceof SegmentReader segment) {
+                segments.add(segment(segment.getSegmentInfo(), segment.numDocs(), spec, false));
+            }
+        }
+        return segments;
+    }
+
+    private static long linkedRows(List<GraphPlan.Segment> segments) {
+        return segments.stream()
+                .filter(GraphPlan.Segment::graph)
+                .mapToLong(GraphPlan.Segment::live)
+                .sum();
     }
 
     /**

@@ -17,6 +17,7 @@ import { qualifiedName } from './query.js';
  * @property {number | null} vector_bytes
  * @property {string} index_mode
  * @property {string | null} index_state
+ * @property {number | null} unindexed_rows
  * @property {string | null} index_problem
  * @property {{group: string, rows: number | null}[]} groups
  * @property {string[]} unavailable_groups
@@ -68,6 +69,9 @@ export function collectionFacts(collection) {
         <div><dt>Dimension</dt><dd>${formatCount(dim || null)} <span class="muted">${dtype}</span></dd></div>
         <div><dt>Vector size</dt><dd>${formatBytes(collection.vector_bytes)}</dd></div>
         <div><dt>Index</dt><dd>${collection.index_mode} ${indexState(collection)}</dd></div>
+        ${collection.unindexed_rows && collection.index_state !== 'exact'
+          ? html`<div><dt>Unindexed rows</dt><dd>${formatCount(collection.unindexed_rows)}</dd></div>`
+          : nothing}
         <div><dt>Distribution</dt><dd>${distribution(collection)}</dd></div>
       </dl>
       ${groups[0]?.group === STANDALONE_GROUP
