@@ -121,6 +121,6 @@ public sealed interface Event {
      */
     record HandOver(boolean begin) implements Event {}
 
-    /** Time has passed. */
+    /** Time has passed. See {@link MemberCore#nextTickNanos}. */
     record Tick() implements Event {}
 }

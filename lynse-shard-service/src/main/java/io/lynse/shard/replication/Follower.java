@@ -137,8 +137,13 @@ final class Follower {
                     frame(frame, now, out);
             case Commit(_, long number, Lsn committed)
                     when number == stream && phase == Phase.RUNNING -> {
+                // The commit of entries that were just acknowledged needs no response. A heartbeat
+                // repeats the committed LSN, so it still recovers a lost acknowledgement.
+                boolean acknowledged =
+                        committed.compareTo(announcedCommit) > 0
+                                && committed.compareTo(log.durable()) <= 0;
                 updateCommit(committed, out);
-                acknowledge(out);
+                if (!acknowledged) acknowledge(out);
             }
             // A transfer can outlast the primary's timeout for an unresponsive member, and a new
             // stream would restart the transfer.

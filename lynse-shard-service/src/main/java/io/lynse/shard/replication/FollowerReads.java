@@ -35,6 +35,10 @@ final class FollowerReads {
         return round;
     }
 
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
     boolean hasUnconfirmed() {
         return pending.stream().anyMatch(read -> read.upTo == null);
     }

@@ -79,6 +79,18 @@ final class FollowerTracker {
         return minDurable;
     }
 
+    /** Returns whether every member has the log up to its end, and no stream times out by then. */
+    boolean isIdleUntil(long nanos, Lsn end) {
+        for (FollowerProgress stream : all()) {
+            if (!stream.isRunning()
+                    || !stream.durable().equals(end)
+                    || isUnresponsive(stream, nanos)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     void announceCommit(Lsn committed, Effects out) {
         for (FollowerProgress stream : all()) {
             if (stream.isRunning()) {

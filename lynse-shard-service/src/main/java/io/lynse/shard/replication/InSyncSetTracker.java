@@ -139,6 +139,15 @@ final class InSyncSetTracker {
         highestViewVersion = Math.max(highestViewVersion, version);
     }
 
+    /** Returns whether no proposal or metadata read is outstanding. */
+    boolean isIdle() {
+        return inSyncSet.proposed() == null && !needsRead();
+    }
+
+    private boolean needsRead() {
+        return metadataReadRequested || highestViewVersion > inSyncSet.version();
+    }
+
     void requestRead() {
         metadataReadRequested = true;
     }
@@ -155,7 +164,7 @@ final class InSyncSetTracker {
         } else if (inSyncSet.proposed() != null) {
             // The outcome is unknown, and only a higher version resolves it.
             propose(inSyncSet.proposed(), nowNanos, out);
-        } else if (metadataReadRequested || highestViewVersion > inSyncSet.version()) {
+        } else if (needsRead()) {
             lastRequestNanos = nowNanos;
             out.add(new Effect.ReadGroup());
         }

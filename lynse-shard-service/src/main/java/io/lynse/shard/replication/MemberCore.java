@@ -32,6 +32,9 @@ import java.util.List;
  */
 public final class MemberCore {
 
+    /** The precision of timeouts and retries. */
+    private static final Duration TIMER_RESOLUTION = Duration.ofMillis(50);
+
     private final ReplicationSettings settings;
     private final MemberLog log;
     private final LocalChecksums checksums = new LocalChecksums();
@@ -153,6 +156,25 @@ public final class MemberCore {
         }
         verified |= primary != null || (follower != null && follower.hasCaughtUp());
         return out.all();
+    }
+
+    /**
+     * Returns the time of the next {@link Event.Tick}, which is after {@code nanos}. An idle member
+     * needs one tick per heartbeat interval. Any event can make the result earlier, but never
+     * postpones a tick that is already scheduled.
+     */
+    public long nextTickNanos(long nanos) {
+        long heartbeatAtNanos = AlignedTime.next(nanos, settings.heartbeat());
+        return isIdleUntil(heartbeatAtNanos)
+                ? heartbeatAtNanos
+                : AlignedTime.next(nanos, TIMER_RESOLUTION);
+    }
+
+    private boolean isIdleUntil(long nanos) {
+        if (!reads.isEmpty() || !log.applied().equals(log.last())) return false;
+        if (primary != null) return primary.isIdleUntil(nanos);
+        return follower == null
+                || nanos - lastPrimaryContactAtNanos <= 2 * settings.heartbeat().toNanos();
     }
 
     /**

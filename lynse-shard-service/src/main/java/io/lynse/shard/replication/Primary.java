@@ -311,11 +311,22 @@ final class Primary {
         if (inSyncTracker.updateMinimum(minActiveMembers)) maybeAdvanceCommit(out);
     }
 
+    /**
+     * Returns whether no timeout can expire before the given time, provided that the whole log is
+     * applied. Checksum comparisons can wait for a heartbeat.
+     */
+    boolean isIdleUntil(long nanos) {
+        return !handingOver
+                && reads.isEmpty()
+                && inSyncTracker.isIdle()
+                && followers.isIdleUntil(nanos, log.last());
+    }
+
     void tick(long now, Effects out) {
         if (handingOver && now - handOverUntil >= 0) handingOver = false;
         writes.expire(now, out);
         reads.expire(now, out);
-        boolean heartbeatDue = now - heartbeatAtNanos >= settings.heartbeat().toNanos();
+        boolean heartbeatDue = now - AlignedTime.next(heartbeatAtNanos, settings.heartbeat()) >= 0;
         if (heartbeatDue) heartbeatAtNanos = now;
         followers.tick(heartbeatDue, committed, log.first(), log.last(), now, out);
         if (joining.tick(committed, now)) maybeAdvanceCommit(out);

@@ -42,6 +42,10 @@ final class PrimaryReads {
         this.inherited = inherited;
     }
 
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
     void add(Event.Read read) {
         pending.add(new PendingRead(read.request(), read.deadlineNanos(), 0, 0));
     }

@@ -35,7 +35,7 @@ final class SimProcess {
 
     private record PendingRequest(Consumer<SimNode.NodeResponse> reply, int key) {}
 
-    private static final long TICK = 50 * World.MILLI;
+    private static final long CHECKPOINT_ATTEMPT_INTERVAL = 50 * World.MILLI;
 
     private final Simulation simulation;
     private final World world;
@@ -56,6 +56,8 @@ final class SimProcess {
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
     private final Map<Long, PendingRequest> pendingRequests = new HashMap<>();
     private long lastRequest;
+    private long scheduledTicks; // only the latest one is delivered
+    private @Nullable Long tickAtNanos;
 
     SimProcess(Simulation simulation, SimNode node, ReplicationSettings settings) {
         this.simulation = simulation;
@@ -68,7 +70,8 @@ final class SimProcess {
         applied = disk.checkpointLsn();
         applyTo = applied;
         core = new MemberCore(settings, disk.node, disk.state, disk.recoveredLog(), node.nanos());
-        schedule(TICK, this::tick);
+        scheduleTick();
+        schedule(CHECKPOINT_ATTEMPT_INTERVAL, this::maybeCheckpoint);
     }
 
     long applied() {
@@ -154,9 +157,23 @@ final class SimProcess {
 
     // ---- event loop
 
-    private void tick() {
-        handle(new Event.Tick());
-        schedule(TICK, this::tick);
+    /** Schedules the tick that the core requests, as a node's member loop does. */
+    private void scheduleTick() {
+        long dueNanos = core.nextTickNanos(node.nanos());
+        if (tickAtNanos != null && dueNanos - tickAtNanos >= 0) return;
+        tickAtNanos = dueNanos;
+        long number = ++scheduledTicks;
+        schedule(
+                node.clock.until(dueNanos),
+                () -> {
+                    if (number != scheduledTicks) return;
+                    tickAtNanos = null;
+                    handle(new Event.Tick());
+                });
+    }
+
+    private void maybeCheckpoint() {
+        schedule(CHECKPOINT_ATTEMPT_INTERVAL, this::maybeCheckpoint);
         SimDisk disk = node.disk;
         if (random.chance(0.02) && applied > disk.checkpointLsn() && disk.rebuildMark() == null) {
             disk.checkpoint(rows, applied);
@@ -186,6 +203,7 @@ final class SimProcess {
                 execute(effect);
             }
         }
+        scheduleTick();
     }
 
     private void execute(Effect effect) {
