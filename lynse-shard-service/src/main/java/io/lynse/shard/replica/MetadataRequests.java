@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Sends the primary's requests to the metadata, one at a time. Of the requests made in the
  * meantime, only the latest is kept, because the protocol repeats any request that it still needs.
  *
- * <p>Confined to the driver thread.
+ * <p>Confined to the member loop.
  */
 final class MetadataRequests {
 
@@ -31,7 +31,7 @@ final class MetadataRequests {
     private static final Logger log = LoggerFactory.getLogger(MetadataRequests.class);
 
     private final GroupMetadata metadata;
-    private final Consumer<Runnable> driverThread;
+    private final Consumer<Runnable> loop;
     private final Consumer<Event> events;
     private String clusterId = "";
     private List<String> owners = List.of();
@@ -42,12 +42,11 @@ final class MetadataRequests {
     /**
      * Creates the sender.
      *
-     * @param driverThread runs a task on the driver thread
+     * @param loop runs a task on the member loop
      */
-    MetadataRequests(
-            GroupMetadata metadata, Consumer<Runnable> driverThread, Consumer<Event> events) {
+    MetadataRequests(GroupMetadata metadata, Consumer<Runnable> loop, Consumer<Event> events) {
         this.metadata = metadata;
-        this.driverThread = driverThread;
+        this.loop = loop;
         this.events = events;
     }
 
@@ -73,11 +72,16 @@ final class MetadataRequests {
         inFlight = true;
         metadata.submitAndRead(clusterId, owners, request.group(), request.command())
                 .whenComplete(
-                        (group, failure) -> driverThread.accept(() -> onResponse(group, failure)));
+                        (group, failure) -> loop.accept(() -> onResponse(request, group, failure)));
     }
 
-    private void onResponse(@Nullable ShardGroupImage group, @Nullable Throwable failure) {
+    private void onResponse(
+            Request request, @Nullable ShardGroupImage group, @Nullable Throwable failure) {
         inFlight = false;
+        // A slow proposal is repeated in the meantime. Once it is decided, the repetition would
+        // only
+        // add a rejected entry to the Raft log.
+        if (group != null && request.command() != null && request.equals(next)) next = null;
         logNewFailure(failure == null ? "" : String.valueOf(failure.getMessage()));
         events.accept(group == null ? new Event.GroupUnknown() : new Event.GroupRead(group));
         if (!inFlight) sendNext();
