@@ -118,7 +118,7 @@ public final class ApplyThread implements DurabilityListener {
         lock.lock();
         try {
             applyLimit = UNBOUNDED;
-            work.signal();
+            if (hasWork()) work.signal();
             if (failure == null) {
                 submitted.add(entry);
                 return;
@@ -134,7 +134,7 @@ public final class ApplyThread implements DurabilityListener {
         lock.lock();
         try {
             change.run();
-            work.signal();
+            if (hasWork()) work.signal();
         } finally {
             lock.unlock();
         }
@@ -233,7 +233,7 @@ public final class ApplyThread implements DurabilityListener {
             Lsn upTo;
             lock.lock();
             try {
-                while (tasks.isEmpty() && !mayApply() && !mayStop()) work.awaitUninterruptibly();
+                while (!hasWork()) work.awaitUninterruptibly();
                 task = tasks.poll();
                 upTo = mayApplyUpTo();
                 if (task == null && !mayApply()) return;
@@ -246,6 +246,10 @@ public final class ApplyThread implements DurabilityListener {
                 applyUpTo(upTo);
             }
         }
+    }
+
+    private boolean hasWork() {
+        return !tasks.isEmpty() || mayApply() || mayStop();
     }
 
     private boolean mayApply() {
