@@ -53,10 +53,7 @@ public final class GrpcServer {
     private static final Duration KEEP_ALIVE_MIN = Duration.ofSeconds(5);
     private static final int CONTROL_THREADS = 4;
     private static final Set<String> CONTROL_SERVICES =
-            Set.of(
-                    MetadataOwnerGrpc.SERVICE_NAME,
-                    RaftExchangeGrpc.SERVICE_NAME,
-                    ReplicationGrpc.SERVICE_NAME);
+            Set.of(MetadataOwnerGrpc.SERVICE_NAME, RaftExchangeGrpc.SERVICE_NAME);
 
     private final ExecutorService callExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
@@ -278,11 +275,11 @@ public final class GrpcServer {
     }
 
     /**
-     * Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are
-     * not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls.
+     * Runs Raft and metadata calls on dedicated platform threads. Virtual threads are not
+     * time-sliced, so heartbeats would otherwise wait behind CPU-bound calls.
      *
      * <p>A {@code MultiplexSearch} call stays on the transport thread, because it only starts a
-     * thread for each search.
+     * thread for each search. So does a replication call, which never blocks.
      */
     record ControlExecutorSupplier(Executor controlExecutor) implements ServerCallExecutorSupplier {
         @Override
@@ -293,6 +290,7 @@ public final class GrpcServer {
                 return Runnable::run;
             }
             String service = String.valueOf(call.getMethodDescriptor().getServiceName());
+            if (service.equals(ReplicationGrpc.SERVICE_NAME)) return Runnable::run;
             return CONTROL_SERVICES.contains(service) ? controlExecutor : null;
         }
     }

@@ -17,14 +17,18 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Receives replication messages from the other members of the group. Flow control lets a sender run
- * only a few messages ahead of processing.
+ * only a few messages ahead of processing. Calls run on a transport thread, and must not block.
  */
 final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
 
     private static final int PREFETCH_MESSAGES = 16;
+
+    /** Messages are requested in batches, because each request wakes the transport thread. */
+    private static final int MESSAGES_PER_REQUEST = 4;
 
     private final MemberDriver member;
     private final Set<InboundStream> openStreams = ConcurrentHashMap.newKeySet();
@@ -66,6 +70,7 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
     private final class InboundStream implements StreamObserver<MemberMessage> {
 
         private final ServerCallStreamObserver<Heard> call;
+        private final AtomicInteger processed = new AtomicInteger();
         private @Nullable MemberImage from;
         private boolean ended;
 
@@ -85,12 +90,18 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
                     Replies.decode(
                             "message",
                             () -> {
-                                member.onMessage(sender, message, () -> call.request(1));
+                                member.onMessage(sender, message, this::onProcessed);
                                 return true;
                             });
                 }
             } catch (RuntimeException failure) {
                 reject(failure);
+            }
+        }
+
+        private void onProcessed() {
+            if (processed.incrementAndGet() % MESSAGES_PER_REQUEST == 0) {
+                call.request(MESSAGES_PER_REQUEST);
             }
         }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * Holds the node's current storage and forwards the events of its log to the core. Installing a
  * snapshot replaces the storage. Queued events from the old storage are then dropped.
  *
- * <p>Confined to the driver thread unless a method says otherwise.
+ * <p>Confined to the member loop unless a method says otherwise.
  */
 final class CurrentStorage {
 
@@ -56,7 +56,7 @@ final class CurrentStorage {
                     @Override
                     public void durable(Lsn upTo) {
                         long seen = publishedTruncations;
-                        loop.execute(
+                        loop.executeNonBlocking(
                                 () -> {
                                     if (current == session && seen == truncations) {
                                         loop.dispatch(new Event.Fsynced(upTo));
@@ -76,9 +76,8 @@ final class CurrentStorage {
                             id.equals(io.lynse.storage.entry.WriteId.NONE)
                                     ? null
                                     : new RequestKey(id.high(), id.low());
-                    deliverIfCurrent(
-                            current,
-                            new Event.Applied(lsn, writeId, new AppliedOutcome(cacheable)));
+                    var applied = new Event.Applied(lsn, writeId, new AppliedOutcome(cacheable));
+                    loop.executeNonBlocking(() -> dispatchIfCurrent(current, applied));
                 });
         log.setChecksumListener(
                 (lsn, checksum) ->
@@ -104,10 +103,11 @@ final class CurrentStorage {
     }
 
     private void deliverIfCurrent(LogSession source, Event event) {
-        loop.execute(
-                () -> {
-                    if (source == session) loop.dispatch(event);
-                });
+        loop.execute(() -> dispatchIfCurrent(source, event));
+    }
+
+    private void dispatchIfCurrent(LogSession source, Event event) {
+        if (source == session) loop.dispatch(event);
     }
 
     /** Detaches the current log before a snapshot replaces it. Its later events are ignored. */

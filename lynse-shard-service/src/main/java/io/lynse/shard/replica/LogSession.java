@@ -4,7 +4,7 @@ import io.lynse.storage.apply.ReplicatedLog;
 
 /**
  * A log and the replication state that belongs to it. Installing a snapshot replaces the whole
- * session. Except for the log, it is confined to the driver thread.
+ * session. Except for the log, it is confined to the member loop.
  */
 record LogSession(ReplicatedLog log, PartialEntry partialEntry, FollowerRetention followers) {
 

@@ -88,6 +88,7 @@ public final class MemberDriver implements AutoCloseable {
     private final SharedConfirmations confirmations;
     private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
     private final ShutdownHandover shutdown;
+    private final CompletableFuture<String> failed = new CompletableFuture<>();
     private volatile @Nullable Running running;
     private boolean closed;
 
@@ -185,6 +186,7 @@ public final class MemberDriver implements AutoCloseable {
         var loop = new MemberLoop(nanos);
         var member =
                 new RunningMember(core, loop, membership, storageState, peers, metadata, nanos);
+        member.whenFailed(failed::complete);
         loop.start(member);
         RebuildMarker marker = storageState.startupMarker();
         if (marker != null) {
@@ -483,6 +485,11 @@ public final class MemberDriver implements AutoCloseable {
         return current == null ? null : current.member().failure();
     }
 
+    /** Runs the listener, which must not block, once there is a {@link #failure}. */
+    public void whenFailed(Runnable listener) {
+        var _ = failed.thenRun(listener);
+    }
+
     /**
      * Returns the group and epoch in which this node is the primary and has applied its inherited
      * log, or null. Never blocks.
@@ -568,7 +575,7 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Handles a message from another member.
+     * Handles a message from another member. Never blocks.
      *
      * @param onProcessed run when the message has been processed and no longer needs memory, so
      *     that the next one can be received
@@ -578,15 +585,19 @@ public final class MemberDriver implements AutoCloseable {
         Running current = running;
         if (current == null) return;
         ReplicationMessage decoded = MessageWire.message(message);
-        current.loop()
-                .execute(
-                        () -> {
-                            try {
-                                current.member().onMessage(from, decoded);
-                            } finally {
-                                onProcessed.run();
-                            }
-                        });
+        Runnable task =
+                () -> {
+                    try {
+                        current.member().onMessage(from, decoded);
+                    } finally {
+                        onProcessed.run();
+                    }
+                };
+        switch (message.getWhatCase()) {
+            case COMMIT, ACK, ASK_TO_READ, MAY_READ, STILL_PRIMARY, CONFIRMED ->
+                    current.loop().executeNonBlocking(task);
+            default -> current.loop().execute(task);
+        }
     }
 
     /** Returns the progress of this node's rebuild. */

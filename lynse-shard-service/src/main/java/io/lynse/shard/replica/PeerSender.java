@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 /**
  * Sends messages and log entries to one other member. A dedicated thread connects on demand, reads
  * the log, and sends as fast as the connection allows. A slow member or disk therefore delays no
- * other member.
+ * other member. While that thread is idle, a message is passed directly to the connection.
  *
  * <p>Messages are dropped when the queue is full. The protocol resends the ones that it needs.
  */
@@ -87,6 +87,7 @@ final class PeerSender implements AutoCloseable {
     // Reconnects left after a stable connection broke; a refused one shows that the member is down.
     private int probesLeft;
     private String lastFailure = "";
+    private boolean sending; // the sender thread may be using the connection without the lock
     private boolean closed;
 
     // The reader and its shipment are confined to the sender thread.
@@ -116,7 +117,11 @@ final class PeerSender implements AutoCloseable {
     void send(ReplicationMessage message) {
         lock.lock();
         try {
-            if (queue.size() >= QUEUE_SIZE_MAX) return;
+            if (closed || queue.size() >= QUEUE_SIZE_MAX) return;
+            if (!sending && queue.isEmpty() && connection != null && connection.isReady()) {
+                connection.send(MessageWire.message(message));
+                return;
+            }
             queue.add(message);
             workAvailable.signal();
         } finally {
@@ -208,7 +213,9 @@ final class PeerSender implements AutoCloseable {
         boolean closeReader;
         lock.lock();
         try {
+            sending = false;
             while (!closed && !hasWork() && !hasUnusedReader()) await();
+            sending = true;
             open = connection;
             if (closed) {
                 if (open != null) open.close();
@@ -257,6 +264,7 @@ final class PeerSender implements AutoCloseable {
     }
 
     private void await() {
+        if (closed) return; // the lock was released while connecting
         try {
             if (connection == null && needsConnection()) {
                 workAvailable.awaitNanos(
@@ -274,22 +282,32 @@ final class PeerSender implements AutoCloseable {
         reached = false;
         if (probesLeft > 0) probesLeft--;
         long number = ++attempt;
-        ReplicationPeers.Connection opened =
-                peers.open(
-                        introduction,
-                        to,
-                        new ReplicationPeers.Listener() {
-                            @Override
-                            public void onReady() {
-                                PeerSender.this.ready(number);
-                            }
-
-                            @Override
-                            public void onClosed(boolean refused, String reason) {
-                                PeerSender.this.ended(number, refused, reason);
-                            }
-                        });
+        ReplicationPeers.Connection opened;
+        // Creating a channel can be slow, and threads that all members share need the lock.
+        lock.unlock();
+        try {
+            opened = connect(number);
+        } finally {
+            lock.lock();
+        }
         connection = endedAttempt == number ? null : opened;
+    }
+
+    private ReplicationPeers.Connection connect(long number) {
+        return peers.open(
+                introduction,
+                to,
+                new ReplicationPeers.Listener() {
+                    @Override
+                    public void onReady() {
+                        PeerSender.this.ready(number);
+                    }
+
+                    @Override
+                    public void onClosed(boolean refused, String reason) {
+                        PeerSender.this.ended(number, refused, reason);
+                    }
+                });
     }
 
     private void ready(long number) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The senders to the other members, one for each. Confined to the driver thread. */
+/** The senders to the other members, one for each. Confined to the member loop. */
 final class PeerSenders implements AutoCloseable {
 
     private final Function<MemberImage, PeerSender> senderFactory;

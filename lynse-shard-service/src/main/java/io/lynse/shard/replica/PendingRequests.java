@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The requests to which the protocol has not replied yet. Confined to the driver thread. */
+/** The requests to which the protocol has not replied yet. Confined to the member loop. */
 final class PendingRequests {
 
     /**

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
  * A client's write that is passing through the protocol. Its result completes as soon as the entry
  * is applied, unless the protocol reports a failure first.
  *
- * <p>Except for the result, it is confined to the driver thread.
+ * <p>Except for the result, it is confined to the member loop.
  */
 final class PendingWrite implements Payload {
 

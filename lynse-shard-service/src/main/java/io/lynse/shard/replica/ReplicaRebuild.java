@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * files or wait for the snapshot source, so these steps run in order on a dedicated thread. Only
  * the installation blocks the caller.
  *
- * <p>Except for the progress, it is confined to the driver thread.
+ * <p>Except for the progress, it is confined to the member loop.
  */
 public final class ReplicaRebuild implements AutoCloseable {
 
@@ -106,7 +106,7 @@ public final class ReplicaRebuild implements AutoCloseable {
      * Fetches a snapshot. Failures are retried until the transfer completes or is cancelled.
      *
      * @param whenFetched called on another thread when the snapshot is staged; both callbacks must
-     *     hand their work to the driver thread
+     *     hand their work to the member loop
      * @param onStartFailure called if the transfer cannot be started; it is not retried
      */
     void fetch(

@@ -30,6 +30,7 @@ public interface ReplicationPeers {
          */
         boolean isReady();
 
+        /** Sends a message without blocking. */
         void send(MemberMessage message);
 
         void close();

@@ -40,19 +40,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Runs the protocol core and executes its effects, in order, on the log, the disk, the network and
- * the metadata. Methods run on the {@link MemberLoop} thread unless they say otherwise.
+ * the metadata. Methods run in tasks of the {@link MemberLoop} unless they say otherwise.
  */
 final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     // A few heartbeat intervals.
     private static final Duration PRIMARY_CONTACT_TIMEOUT = Duration.ofSeconds(1);
-    // The collections are checked once in this many ticks.
+    // The collections are checked once in this many ticks, and after a report of corruption.
     private static final int TICKS_PER_COLLECTION_CHECK = 20;
 
     private static final Logger log = LoggerFactory.getLogger(RunningMember.class);
@@ -67,6 +68,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     private final MetadataRequests metadataRequests;
 
     private final CurrentStorage storage;
+    private final CompletableFuture<String> failed = new CompletableFuture<>();
     private int ticks;
     private volatile @Nullable String failure; // null while replication is running
     private volatile @Nullable Fence readableFence;
@@ -126,6 +128,11 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         return failure;
     }
 
+    /** Registers a listener for the {@link #failure}. This method is thread-safe. */
+    void whenFailed(Consumer<String> listener) {
+        var _ = failed.thenAccept(listener);
+    }
+
     /**
      * Returns the member's status. A member with a corrupt collection reports its data as corrupt,
      * so that an intact in-sync member is promoted before any data is discarded. A replica that has
@@ -141,6 +148,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                 status.integrity() != DataIntegrity.INTACT
                         ? null
                         : storageState.corruptCollections();
+        if (corruption != null) loop.execute(this::checkCollections);
         return corruption == null
                 ? status
                 : status.withMissingData(
@@ -241,20 +249,47 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     @Override
     public void on(Event event) {
         if (event instanceof Event.Tick) poll();
-        core.on(event, nanos.getAsLong()).forEach(this::execute);
+        List<Effect> effects = core.on(event, nanos.getAsLong());
+        for (Effect effect : effects) {
+            if (mayBlock(effect)) {
+                loop.runBlocking(() -> executeAll(effects));
+                return;
+            }
+        }
+        executeAll(effects);
+    }
+
+    @Override
+    public long nextTickNanos(long nowNanos) {
+        return core.nextTickNanos(nowNanos);
+    }
+
+    /** Returns false only for the effects of heartbeats, commits and successful requests. */
+    private static boolean mayBlock(Effect effect) {
+        if (effect instanceof Effect.Reply(_, var result)) {
+            return !(result instanceof RequestResult.Written
+                    || result instanceof RequestResult.Readable);
+        }
+        return !(effect instanceof Effect.Send || effect instanceof Effect.Apply);
+    }
+
+    private void executeAll(List<Effect> effects) {
+        effects.forEach(this::execute);
         readableFence = failure != null ? null : core.readableFence();
         LogSession current = storage.current();
         if (current != null) current.followers().setEpoch(core.runtimeState().leadingEpoch());
         storageState.rebuild().cancelUnless(failure != null ? null : core.neededSnapshot());
     }
 
-    /** Polls for the conditions that produce no event. */
+    /** Polls for the conditions that produce no event. May run inline. */
     private void poll() {
         String reason = storageState.writeFailure();
-        if (reason != null && failure == null) onFailure(new IllegalStateException(reason));
-        if (ticks++ % TICKS_PER_COLLECTION_CHECK == 0) checkCollections();
+        if (reason != null && failure == null) {
+            loop.runBlocking(() -> onFailure(new IllegalStateException(reason)));
+        }
+        if (ticks++ % TICKS_PER_COLLECTION_CHECK == 0) loop.runBlocking(this::checkCollections);
         Lsn first = storage.pollTrimmed();
-        if (first != null) on(new Event.Trimmed(first));
+        if (first != null) loop.runBlocking(() -> on(new Event.Trimmed(first)));
         LogSession session = storage.current();
         if (session != null) session.log().setLaggingMember(hasLaggingMember());
     }
@@ -286,6 +321,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         String reason = String.valueOf(cause.getMessage());
         failure = reason;
         readableFence = null;
+        failed.complete(reason);
         storageState.rebuild().cancelUnless(null);
         for (Effect effect : core.on(new Event.DiskFailed(reason), nanos.getAsLong())) {
             if (effect instanceof Effect.Reply
