@@ -12,21 +12,22 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Passes each new metadata image to the replica host, which creates and deletes its members. */
 final class MemberReconciler implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(MemberReconciler.class);
 
-    /** Bounds both the delay of {@link #close} and the time until a failed attempt is retried. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final MetadataAuthority authority;
     private final ReplicaHost host;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("lynse-member-reconciler").unstarted(this::run);
+    private final ReentrantLock reconciling = new ReentrantLock();
     private volatile boolean closed;
     private volatile @Nullable String notReadyReason = "has not created its replicas yet";
     private @Nullable String lastFailure;
@@ -65,12 +66,14 @@ final class MemberReconciler implements AutoCloseable {
         // An unchanged image is applied again, so that the host retries what failed before.
         while (!closed) {
             reconcile(image);
-            image = authority.awaitNewer(image, Deadline.after(POLL_INTERVAL));
+            image = authority.awaitNewer(image, Deadline.after(RETRY_INTERVAL));
         }
     }
 
     private void reconcile(ClusterImage image) {
+        reconciling.lock();
         try {
+            if (closed) return;
             apply(image);
             lastFailure = null;
         } catch (HostException foreign) {
@@ -91,16 +94,19 @@ final class MemberReconciler implements AutoCloseable {
                         .log("cannot create or delete this node's replicas; retrying");
             }
             lastFailure = failure.toString();
+        } finally {
+            reconciling.unlock();
         }
     }
 
     /**
-     * Does not interrupt the thread, because an interrupt would close the file channels it is
-     * using.
+     * Waits until no image is being applied. Does not interrupt the thread, because an interrupt
+     * would close the file channels it is using.
      */
     @Override
     public void close() throws InterruptedException {
         closed = true;
-        if (thread.isAlive()) thread.join(CLOSE_TIMEOUT);
+        if (reconciling.tryLock(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS))
+            reconciling.unlock();
     }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
@@ -32,12 +33,19 @@ final class HostDiskMeter {
     /** Keeps the walks near 1% of the time. */
     private static final int PAUSE_PER_WALK = 100;
 
+    /**
+     * After a smaller change of the free space, the sizes are refreshed at the longest interval.
+     */
+    private static final long CHANGE_BYTES_MIN = 64 << 10;
+
     private final DiskSpace disk;
     private final @Nullable Watermarks configured;
     private final DiskBudget budget;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile Map<Path, Long> sizes = Map.of();
     private volatile Deadline nextRefresh = Deadline.after(Duration.ZERO);
+    private volatile Deadline sizesExpire = Deadline.after(Duration.ZERO);
+    private volatile long freeBytesAtRefresh;
 
     HostDiskMeter(EngineSettings settings, DiskBudget budget) {
         disk = DiskSpace.of(settings.directory());
@@ -47,9 +55,6 @@ final class HostDiskMeter {
 
     /** Returns the state of the disk, or null if the file system cannot be queried. */
     @Nullable HostDisk measure(List<Path> members) {
-        if (nextRefresh.passed() && refreshing.compareAndSet(false, true)) {
-            Thread.ofPlatform().daemon().name("lynse-member-sizes").start(() -> refresh(members));
-        }
         var memberBytes = new HashMap<String, Long>();
         sizes.forEach(
                 (member, bytes) ->
@@ -57,16 +62,27 @@ final class HostDiskMeter {
                                 String.valueOf(member.getFileName()),
                                 bytes + budget.reservedBytes(member)));
         try {
+            long freeBytes = disk.freeBytes();
+            maybeStartRefresh(members, freeBytes);
             long unavailable =
                     budget.reservedBytes()
                             + Watermarks.orDefaults(configured, disk).softFreeBytes();
             return new HostDisk(
-                    disk.totalBytes(),
-                    disk.freeBytes() + budget.cacheBytes() - unavailable,
-                    memberBytes);
+                    disk.totalBytes(), freeBytes + budget.cacheBytes() - unavailable, memberBytes);
         } catch (UncheckedIOException failure) {
             return null; // The members' disk guards log the failure.
         }
+    }
+
+    private void maybeStartRefresh(List<Path> members, long freeBytes) {
+        boolean outdated =
+                sizesExpire.passed()
+                        || Math.abs(freeBytes - freeBytesAtRefresh) >= CHANGE_BYTES_MIN
+                        || !sizes.keySet().equals(Set.copyOf(members));
+        if (!outdated || !nextRefresh.passed() || !refreshing.compareAndSet(false, true)) return;
+        freeBytesAtRefresh = freeBytes;
+        sizesExpire = Deadline.after(REFRESH_INTERVAL_MAX);
+        Thread.ofPlatform().daemon().name("lynse-member-sizes").start(() -> refresh(members));
     }
 
     /** Measures the directories of the members now. */

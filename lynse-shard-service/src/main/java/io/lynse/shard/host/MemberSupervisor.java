@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 final class MemberSupervisor {
 
     private static final Logger log = LoggerFactory.getLogger(MemberSupervisor.class);
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
@@ -36,6 +36,7 @@ final class MemberSupervisor {
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private final CountDownLatch closeRequested = new CountDownLatch(1);
     private final CountDownLatch hostStopping = new CountDownLatch(1);
+    private final Semaphore failedOrClosing = new Semaphore(0);
     private volatile boolean deleteRequested;
     private volatile @Nullable OpenMember running;
 
@@ -81,13 +82,18 @@ final class MemberSupervisor {
     /** Closes and deletes the member in the background. */
     void delete() {
         deleteRequested = true;
-        closeRequested.countDown();
+        requestClose();
     }
 
     /** Closes the member in the background. */
     void stop() {
         hostStopping.countDown();
+        requestClose();
+    }
+
+    private void requestClose() {
         closeRequested.countDown();
+        failedOrClosing.release();
     }
 
     /** Returns whether the member was closed before the deadline. */
@@ -135,7 +141,9 @@ final class MemberSupervisor {
     }
 
     private void awaitFailureOrClose(OpenMember member) throws InterruptedException {
-        while (!await(closeRequested, CHECK_INTERVAL)) {
+        member.driver().whenFailed(failedOrClosing::release);
+        while (closeRequested.getCount() > 0) {
+            failedOrClosing.acquire();
             String failure = member.driver().failure();
             if (failure == null) continue;
             log.atError()

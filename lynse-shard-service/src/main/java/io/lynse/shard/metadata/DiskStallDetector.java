@@ -14,7 +14,7 @@ record DiskStallDetector(long syncedIndex, int stalledPolls) {
      * Two seconds at one poll per {@link LeaderDiskMonitor#POLL_INTERVAL}. Even a busy disk makes
      * some progress in that time.
      */
-    static final int STALLED_POLLS_MAX = 20;
+    static final int STALLED_POLLS_MAX = 5;
 
     static final DiskStallDetector INITIAL = new DiskStallDetector(-1, 0);
 

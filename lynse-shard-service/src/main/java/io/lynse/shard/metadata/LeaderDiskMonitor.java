@@ -19,7 +19,7 @@ import java.util.List;
  */
 final class LeaderDiskMonitor implements AutoCloseable {
 
-    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
     private static final Logger log = LoggerFactory.getLogger(LeaderDiskMonitor.class);
 
