@@ -1,6 +1,7 @@
 package io.lynse.coordinator.failover;
 
 import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.health.ProbeResult;
 import io.lynse.coordinator.shardclient.GroupAssignment;
@@ -26,38 +27,25 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Monitors one shard group. Executes the actions of its {@link GroupMonitorCore} and publishes the
  * resulting status.
  *
- * <p>A single thread runs the state machine and publishes. Probes and proposals run on other
- * threads, and their results return as events.
+ * <p>All methods run on the thread of the {@link MonitorScheduler}, and never block. The results of
+ * probes and proposals return to that thread as events.
  */
 final class GroupMonitor {
-
-    /**
-     * An event in the inbox.
-     *
-     * @param probed the probe result, or null if the event is not a completed probe
-     */
-    private record QueuedEvent(
-            GroupMonitorCore.Event event, @Nullable CompletedProbe probed, boolean fromPeer) {
-        QueuedEvent(GroupMonitorCore.Event event) {
-            this(event, null, false);
-        }
-    }
-
     private record CompletedProbe(
             MemberImage member, ProbeResult result, String clusterId, Epoch epoch) {}
 
@@ -65,11 +53,8 @@ final class GroupMonitor {
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
 
-    /**
-     * The inbox size at which messages from other coordinators are dropped. The senders repeat
-     * them.
-     */
-    private static final int PEER_MESSAGES_MAX = 1000;
+    /** How long a host may take to create a new member before the member counts as unhealthy. */
+    private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * The minimum interval between reports to the leader about one node. It matches the leader's
@@ -81,10 +66,14 @@ final class GroupMonitor {
     private final MonitorContext context;
     private final ExecutorService threads;
     private final GroupMonitorCore core;
-    private final Duration interval;
+    private final Executor inbox;
     private final Consumer<GroupStatus> statusListener;
-    // Bounded by one result per outstanding action, plus PEER_MESSAGES_MAX.
-    private final BlockingQueue<QueuedEvent> inbox = new LinkedBlockingQueue<>();
+    private final List<MemberImage> dueProbes = new ArrayList<>();
+    private boolean binding;
+    // By address: when the first probe failed, for a member that has never responded.
+    private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
+    // By address: since when a node has responded without being bound.
+    private final Map<String, Long> unboundSinceNanos = new HashMap<>();
     private volatile String lastFailure = ""; // the error of the last failed promotion
     // By address: why the node could not join.
     private final Map<String, String> joinRejections = new ConcurrentHashMap<>();
@@ -94,6 +83,7 @@ final class GroupMonitor {
     /**
      * Creates the monitor.
      *
+     * @param inbox runs a task on the scheduler's thread
      * @param statusListener receives the group's status after every event; must not block
      */
     GroupMonitor(
@@ -101,86 +91,118 @@ final class GroupMonitor {
             MonitorContext context,
             ExecutorService threads,
             GroupMonitorCore core,
-            Duration interval,
+            Executor inbox,
             Consumer<GroupStatus> statusListener) {
         this.id = id;
         this.context = context;
         this.threads = threads;
         this.core = core;
-        this.interval = interval;
+        this.inbox = inbox;
         this.statusListener = statusListener;
     }
 
     /**
-     * Runs until every member has been probed and the resulting actions are complete. A hung member
-     * is probed continuously, so this also returns once all members have a result and the detection
-     * time has passed.
+     * Returns whether every member has been probed and the resulting actions are complete. A hung
+     * member is probed continuously, so a result for each member is sufficient after the detection
+     * time.
      */
-    void runFirstRound() throws InterruptedException {
-        long start = System.nanoTime();
-        handle(new QueuedEvent(new GroupMonitorCore.Event.Tick()));
-        while (!core.isIdle(System.nanoTime())
-                && !(core.hasProbedAll()
-                        && System.nanoTime() - start > context.detectionTime().toNanos())) {
-            step();
-        }
+    boolean hasFinishedFirstRound(long startNanos, long now) {
+        return core.isIdle(now)
+                || (core.hasProbedAll() && now - startNanos > context.detectionTime().toNanos());
     }
 
-    /** Processes events until the thread is interrupted or the executor is shut down. */
-    void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                step();
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-            } catch (RejectedExecutionException closing) {
-                return;
-            } catch (RuntimeException unexpected) {
-                log.atError()
-                        .addKeyValue("group", id)
-                        .setCause(unexpected)
-                        .log("unexpected error in shard group monitor");
-            }
-        }
+    /** Returns the time at which the monitor needs a tick. */
+    long nextDue(long now) {
+        return core.nextDue(now);
     }
 
     /** Schedules an early probe of the node, if it belongs to this group. */
     void suspect(String uri) {
-        inbox.add(new QueuedEvent(new GroupMonitorCore.Event.Suspected(uri)));
+        if (!hasMember(context.authority().image().group(id), uri)) return;
+        context.alarms().clearNodeAlarm(uri);
+        if (context.leadership().heldLease().isEmpty()) reportToLeader(uri);
+        handle(new GroupMonitorCore.Event.Suspected(uri), System.nanoTime());
     }
 
-    /** Schedules a new evaluation of the group. */
-    void wakeUp() {
-        inbox.add(new QueuedEvent(new GroupMonitorCore.Event.Tick()));
+    private static boolean hasMember(ShardGroupImage group, String uri) {
+        return group.members().stream().anyMatch(member -> member.uri().equals(uri));
     }
 
-    /** Enqueues an event from another coordinator. */
-    void onPeerEvent(GroupMonitorCore.Event event) {
-        if (inbox.size() < PEER_MESSAGES_MAX) inbox.add(new QueuedEvent(event, null, true));
-    }
-
-    private void step() throws InterruptedException {
-        long now = System.nanoTime();
-        QueuedEvent next = inbox.poll(Math.max(0, core.nextDue(now) - now), TimeUnit.NANOSECONDS);
-        handle(next != null ? next : new QueuedEvent(new GroupMonitorCore.Event.Tick()));
-    }
-
-    private void handle(QueuedEvent queued) {
+    /**
+     * Removes and returns the probes to send now. While members are being bound, the probes wait
+     * for the last binding or the next round, because a member must fsync each assignment that it
+     * receives.
+     */
+    List<NodeProbe.Request> takeProbes(boolean roundStarted) {
+        if (dueProbes.isEmpty() || (binding && !roundStarted)) return List.of();
         ClusterImage image = context.authority().image();
         ShardGroupImage group = image.group(id);
+        var assignment =
+                new GroupAssignment(
+                        image, group, context.coordinatorUri(), context.authority().owners());
+        var requests = new ArrayList<NodeProbe.Request>();
+        for (MemberImage due : dueProbes) requests.add(request(latest(due, group), assignment));
+        dueProbes.clear();
+        awaitedSinceNanos.keySet().removeIf(uri -> !hasMember(group, uri));
+        unboundSinceNanos.keySet().removeIf(uri -> !hasMember(group, uri));
+        return requests;
+    }
+
+    /** The address may have been bound since the probe became due. */
+    private static MemberImage latest(MemberImage due, ShardGroupImage group) {
+        for (MemberImage member : group.members()) {
+            if (member.uri().equals(due.uri())) return member;
+        }
+        return due;
+    }
+
+    private NodeProbe.Request request(MemberImage member, GroupAssignment assignment) {
+        Consumer<ProbeResult> onResult =
+                result -> inbox.execute(() -> onProbed(member, assignment, result));
+        return new NodeProbe.Request(
+                member.uri(),
+                assignment,
+                onResult,
+                timeout -> {
+                    try {
+                        threads.execute(() -> onResult.accept(probe(member, assignment, timeout)));
+                    } catch (RejectedExecutionException closing) {
+                        // A closed scheduler needs no result.
+                    }
+                });
+    }
+
+    private void onProbed(MemberImage member, GroupAssignment sent, ProbeResult result) {
+        var probed =
+                new CompletedProbe(member, result, sent.image().clusterId(), sent.group().epoch());
+        handle(
+                new GroupMonitorCore.Event.Probed(member.uri(), toObservation(probed)),
+                probed,
+                System.nanoTime());
+    }
+
+    private void onProposalCompleted() {
+        binding = false;
+        handle(new GroupMonitorCore.Event.ProposalCompleted(), System.nanoTime());
+    }
+
+    void handle(GroupMonitorCore.Event event, long now) {
+        handle(event, null, now);
+    }
+
+    private void handle(GroupMonitorCore.Event event, @Nullable CompletedProbe probed, long now) {
+        ShardGroupImage group = context.authority().image().group(id);
         Optional<LeaseEpoch> lease = context.leadership().heldLease();
-        if (queued.event() instanceof GroupMonitorCore.Event.Suspected(String uri)
-                && group.members().stream().anyMatch(member -> member.uri().equals(uri))) {
-            context.alarms().clearNodeAlarm(uri);
-            if (!queued.fromPeer() && lease.isEmpty()) reportToLeader(uri);
-        }
-        var actions = core.onEvent(queued.event(), group, lease, System.nanoTime());
-        if (queued.probed() != null) {
-            NodeStatus nodeStatus = status(queued.probed());
+        var actions = core.onEvent(event, group, lease, now);
+        if (probed != null) {
+            NodeStatus nodeStatus =
+                    isStarting(probed, now) ? status(probed).asUnknown() : status(probed);
             publish(nodeStatus);
-            context.health().recordReport(group, nodeStatus, System.nanoTime());
+            context.health().recordReport(group, nodeStatus, now);
+            if (nodeStatus.isHealthy() && probed.member().bound())
+                unboundSinceNanos.remove(probed.member().uri());
         }
-        for (GroupMonitorCore.Action action : actions) execute(action, image, group, lease);
+        for (GroupMonitorCore.Action action : actions) execute(action, group, lease);
         GroupStatus status = status(group, lease.isPresent());
         publish(status);
         statusListener.accept(status);
@@ -193,30 +215,20 @@ final class GroupMonitor {
      *     lease epoch, however late it arrives
      */
     private void execute(
-            GroupMonitorCore.Action action,
-            ClusterImage image,
-            ShardGroupImage group,
-            Optional<LeaseEpoch> lease) {
+            GroupMonitorCore.Action action, ShardGroupImage group, Optional<LeaseEpoch> lease) {
         switch (action) {
-            case GroupMonitorCore.Action.Probe(MemberImage member) ->
-                    threads.execute(() -> probe(member, image, group));
-            case GroupMonitorCore.Action.Bind(String uri, NodeId node) ->
-                    threads.execute(() -> bind(uri, node, lease.orElseThrow()));
+            case GroupMonitorCore.Action.Probe(MemberImage member) -> dueProbes.add(member);
+            case GroupMonitorCore.Action.Bind(String uri, NodeId node) -> {
+                binding = true;
+                threads.execute(() -> bind(uri, node, lease.orElseThrow()));
+            }
             case GroupMonitorCore.Action.ProposePromotion(var promotion) ->
                     threads.execute(() -> promote(promotion, lease.orElseThrow()));
             case GroupMonitorCore.Action.SwitchOver(var next) ->
                     threads.execute(() -> switchOver(next, group, lease.orElseThrow()));
-            case GroupMonitorCore.Action.RequestPeerProbes(var uris) ->
-                    context.peers()
-                            .broadcast(
-                                    monitorEvent(
-                                            new GroupMonitorCore.Event.ProbeRequested(
-                                                    context.coordinatorUri(), uris)));
+            case GroupMonitorCore.Action.RequestPeerProbes(var uris) -> requestPeerProbes(uris);
             case GroupMonitorCore.Action.ReportNewNode(String uri, NodeId node) ->
-                    context.peers()
-                            .sendToLeader(
-                                    monitorEvent(
-                                            new GroupMonitorCore.Event.NodeSeenByPeer(uri, node)));
+                    reportNewNode(uri, node);
             case GroupMonitorCore.Action.ReportReachable(String to, String uri) ->
                     context.peers()
                             .sendTo(
@@ -233,6 +245,47 @@ final class GroupMonitor {
         }
     }
 
+    /**
+     * Omits starting members. The leader would step down if another coordinator reached one first.
+     */
+    private void requestPeerProbes(List<String> uris) {
+        List<String> lost =
+                uris.stream().filter(uri -> !awaitedSinceNanos.containsKey(uri)).toList();
+        if (lost.isEmpty()) return;
+        context.peers()
+                .broadcast(
+                        monitorEvent(
+                                new GroupMonitorCore.Event.ProbeRequested(
+                                        context.coordinatorUri(), lost)));
+    }
+
+    /** The leader usually finds a new node itself, so the report waits for the detection time. */
+    private void reportNewNode(String uri, NodeId node) {
+        long now = System.nanoTime();
+        if (now - unboundSinceNanos.computeIfAbsent(uri, _ -> now)
+                < context.detectionTime().toNanos()) return;
+        context.peers()
+                .sendToLeader(monitorEvent(new GroupMonitorCore.Event.NodeSeenByPeer(uri, node)));
+    }
+
+    /**
+     * Returns whether a hosted member that has never responded may still be opening. The failure
+     * counts for its circuit breaker in either case.
+     */
+    private boolean isStarting(CompletedProbe probed, long now) {
+        String uri = probed.member().uri();
+        if (probed.result() instanceof ProbeResult.Unresponsive
+                && context.authority().image().topology() != null
+                && (awaitedSinceNanos.containsKey(uri) || context.health().node(uri).isEmpty())) {
+            long waitedNanos = now - awaitedSinceNanos.computeIfAbsent(uri, _ -> now);
+            if (probed.member().bound()
+                    ? !core.isUnhealthy(uri)
+                    : waitedNanos < CREATION_TIMEOUT.toNanos()) return true;
+        }
+        awaitedSinceNanos.remove(uri);
+        return false;
+    }
+
     private CoordinatorPeers.Message monitorEvent(GroupMonitorCore.Event event) {
         return new CoordinatorPeers.Message.MonitorEvent(id, event);
     }
@@ -246,34 +299,19 @@ final class GroupMonitor {
         context.peers().sendToLeader(monitorEvent(new GroupMonitorCore.Event.Suspected(uri)));
     }
 
-    private void probe(MemberImage member, ClusterImage image, ShardGroupImage group) {
-        ProbeResult result;
+    private ProbeResult probe(MemberImage member, GroupAssignment assignment, Duration timeout) {
         try {
-            result =
-                    context.probe()
-                            .probe(
-                                    member.uri(),
-                                    new GroupAssignment(
-                                            image,
-                                            group,
-                                            context.coordinatorUri(),
-                                            context.authority().owners()),
-                                    interval);
+            return context.probe().probe(member.uri(), assignment, timeout);
         } catch (RuntimeException unexpected) {
             // A shutdown interrupts running probes and closes their transports.
-            if (threads.isShutdown()) return;
-            log.atError()
-                    .addKeyValue("node", member.uri())
-                    .setCause(unexpected)
-                    .log("unexpected error in health probe");
-            result = new ProbeResult.Unresponsive("the probe failed: " + unexpected);
+            if (!threads.isShutdown()) {
+                log.atError()
+                        .addKeyValue("node", member.uri())
+                        .setCause(unexpected)
+                        .log("unexpected error in health probe");
+            }
+            return new ProbeResult.Unresponsive("the probe failed: " + unexpected);
         }
-        var probed = new CompletedProbe(member, result, image.clusterId(), group.epoch());
-        inbox.add(
-                new QueuedEvent(
-                        new GroupMonitorCore.Event.Probed(member.uri(), toObservation(probed)),
-                        probed,
-                        false));
     }
 
     private Observation toObservation(CompletedProbe probed) {
@@ -323,7 +361,7 @@ final class GroupMonitor {
                 joinRejections.put(uri, conflict.message());
             }
         } finally {
-            inbox.add(new QueuedEvent(new GroupMonitorCore.Event.ProposalCompleted()));
+            inbox.execute(this::onProposalCompleted);
         }
     }
 
@@ -341,7 +379,7 @@ final class GroupMonitor {
             lastFailure =
                     "promotion of " + promote.candidate() + " failed: " + failure.error().message();
         } finally {
-            inbox.add(new QueuedEvent(new GroupMonitorCore.Event.ProposalCompleted()));
+            inbox.execute(this::onProposalCompleted);
         }
     }
 
@@ -355,7 +393,7 @@ final class GroupMonitor {
                     .addKeyValue("reason", failure.error().message())
                     .log("handover failed for a primary that is shutting down or has a full disk");
         } finally {
-            inbox.add(new QueuedEvent(new GroupMonitorCore.Event.ProposalCompleted()));
+            inbox.execute(this::onProposalCompleted);
         }
     }
 

@@ -61,6 +61,12 @@ public final class GroupMonitorCore {
         /** Time has passed, or the image or the lease has changed. */
         record Tick() implements Event {}
 
+        /**
+         * All groups probe their responsive members now, so that the members of a host share a
+         * call. An unresponsive member keeps its own schedule, which measures the detection time.
+         */
+        record RoundStarted() implements Event {}
+
         /** A request or another coordinator failed to reach the node. */
         record Suspected(String uri) implements Event {}
 
@@ -154,6 +160,12 @@ public final class GroupMonitorCore {
         var actions = new ArrayList<Action>();
         switch (event) {
             case Event.Tick() -> {}
+            case Event.RoundStarted() -> {
+                for (MonitoredMember member : members.values()) {
+                    Observation last = member.last();
+                    if (last != null && last.isAlive()) member.expedite(now, 0);
+                }
+            }
             case Event.Suspected(String uri) -> {
                 if (settings.fastFailover()) expedite(uri, now);
             }

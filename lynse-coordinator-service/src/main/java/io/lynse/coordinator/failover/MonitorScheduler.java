@@ -2,6 +2,7 @@ package io.lynse.coordinator.failover;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
@@ -16,18 +17,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs one monitor per shard group, each on its own thread, so that a hung node cannot delay
- * another group's failover. Also reconciles a group's catalog in the background when the group gets
- * a working primary or its catalog is suspected.
+ * Runs the monitors of all shard groups on one thread, and sends their probes together. The thread
+ * never waits for a node, so a hung node cannot delay another group's failover. Also reconciles a
+ * group's catalog in the background when the group gets a working primary or its catalog is
+ * suspected.
  */
 public final class MonitorScheduler implements AutoCloseable {
 
@@ -46,6 +49,12 @@ public final class MonitorScheduler implements AutoCloseable {
      */
     private static final Duration RECONCILE_BACKOFF = Duration.ofSeconds(3);
 
+    /**
+     * The inbox size at which messages from other coordinators are dropped. The senders repeat
+     * them.
+     */
+    private static final int PEER_MESSAGES_MAX = 10_000;
+
     private static final Logger log = LoggerFactory.getLogger(MonitorScheduler.class);
 
     private final MonitorContext context;
@@ -53,6 +62,9 @@ public final class MonitorScheduler implements AutoCloseable {
     private final Consumer<ShardGroupId> reconciler;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<ShardGroupId, GroupMonitor> monitors = new ConcurrentHashMap<>();
+    // Bounded by one task per outstanding action, alarm and lease change, plus PEER_MESSAGES_MAX.
+    private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
+    private final CountDownLatch firstRound = new CountDownLatch(1);
     private final CircuitBreakerRegistry breakers;
     private final GroupMonitorCore.Settings settings;
     private final Map<ShardGroupId, Attempt> reconciled = new ConcurrentHashMap<>();
@@ -86,42 +98,26 @@ public final class MonitorScheduler implements AutoCloseable {
                 context,
                 threads,
                 new GroupMonitorCore(settings, breakers),
-                settings.interval(),
+                inbox::add,
                 this::onGroupStatus);
     }
 
     /**
-     * Probes every group once, then starts the monitors. The first round advances the hybrid clock
-     * past the stamps stored on all responsive nodes before any request is served.
+     * Starts the monitors, and waits for their first round of probes. The first round advances the
+     * hybrid clock past the stamps stored on all responsive nodes before any request is served.
      */
     public void start() {
-        var firstRounds = new ArrayList<Callable<Void>>();
-        for (GroupMonitor monitor : monitors.values()) {
-            firstRounds.add(
-                    () -> {
-                        monitor.runFirstRound();
-                        return null;
-                    });
-        }
-        try {
-            for (Future<Void> round : threads.invokeAll(firstRounds)) round.get();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            return;
-        } catch (ExecutionException failed) {
-            log.atError().setCause(failed.getCause()).log("initial probe of a shard group failed");
-        }
         alarms.setListener(
                 new PendingAlarms.Listener() {
                     @Override
                     public void onNodeSuspected(String uri) {
-                        monitors.values().forEach(monitor -> monitor.suspect(uri));
+                        inbox.add(() -> monitors.values().forEach(monitor -> monitor.suspect(uri)));
                     }
 
                     @Override
                     public void onCatalogSuspected(ShardGroupId group) {
                         GroupMonitor monitor = monitors.get(group);
-                        if (monitor != null) monitor.wakeUp();
+                        if (monitor != null) wakeUp(monitor);
                     }
                 });
         context.leadership()
@@ -129,10 +125,81 @@ public final class MonitorScheduler implements AutoCloseable {
                         () -> {
                             reconciled.clear(); // another leader may have changed the groups since
                             failures.clear();
-                            monitors.values().forEach(GroupMonitor::wakeUp);
+                            monitors.values().forEach(this::wakeUp);
                         });
-        for (GroupMonitor monitor : monitors.values()) threads.execute(monitor::run);
+        // A virtual thread could wait behind CPU-bound requests.
+        Thread.ofPlatform().daemon().name("lynse-group-monitors").start(this::run);
         threads.execute(this::monitorNewGroups);
+        try {
+            firstRound.await();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void wakeUp(GroupMonitor monitor) {
+        inbox.add(() -> monitor.handle(new GroupMonitorCore.Event.Tick(), System.nanoTime()));
+    }
+
+    private void run() {
+        var starting = new ArrayList<>(monitors.values());
+        long start = System.nanoTime();
+        long nextRound = start;
+        try {
+            while (!threads.isShutdown()) {
+                long now = System.nanoTime();
+                boolean roundStarted = now - nextRound >= 0;
+                if (roundStarted) nextRound = now + settings.interval().toNanos();
+                sendDueProbes(roundStarted, now);
+                starting.removeIf(monitor -> monitor.hasFinishedFirstRound(start, now));
+                if (starting.isEmpty()) firstRound.countDown();
+                long waitNanos = nextRound - now;
+                for (GroupMonitor monitor : monitors.values()) {
+                    waitNanos = Math.min(waitNanos, monitor.nextDue(now) - now);
+                }
+                runTasks(now + waitNanos);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } finally {
+            firstRound.countDown();
+        }
+    }
+
+    /** All monitors get the same time, so that their next probes are due together. */
+    private void sendDueProbes(boolean roundStarted, long now) {
+        var probes = new ArrayList<NodeProbe.Request>();
+        GroupMonitorCore.Event event =
+                roundStarted
+                        ? new GroupMonitorCore.Event.RoundStarted()
+                        : new GroupMonitorCore.Event.Tick();
+        for (GroupMonitor monitor : monitors.values()) {
+            runTask(
+                    () -> {
+                        if (roundStarted || now - monitor.nextDue(now) >= 0)
+                            monitor.handle(event, now);
+                        probes.addAll(monitor.takeProbes(roundStarted));
+                    });
+        }
+        if (!probes.isEmpty()) runTask(() -> context.probe().startAll(probes, settings.interval()));
+    }
+
+    /** Waits for a task, at most until the given time, and runs the tasks that are queued then. */
+    private void runTasks(long untilNanos) throws InterruptedException {
+        Runnable first = inbox.poll(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        if (first == null) return;
+        runTask(first);
+        for (int left = inbox.size(); left > 0; left--) runTask(inbox.remove());
+    }
+
+    private void runTask(Runnable task) {
+        if (threads.isShutdown()) return;
+        try {
+            task.run();
+        } catch (RuntimeException | Error unexpected) {
+            if (threads.isShutdown()) return;
+            log.atError().setCause(unexpected).log("unexpected error in shard group monitor");
+        }
     }
 
     /** Starts a monitor for each group that is added at run time. Groups are never removed. */
@@ -143,7 +210,7 @@ public final class MonitorScheduler implements AutoCloseable {
                 if (monitors.containsKey(group)) continue;
                 GroupMonitor monitor = newMonitor(group);
                 monitors.put(group, monitor);
-                threads.execute(monitor::run);
+                wakeUp(monitor);
             }
             image = context.authority().awaitNewer(image, Deadline.after(RECONCILE_INTERVAL));
         }
@@ -154,8 +221,10 @@ public final class MonitorScheduler implements AutoCloseable {
         GroupMonitor monitor = monitors.get(message.group());
         if (monitor == null) return;
         switch (message) {
-            case CoordinatorPeers.Message.MonitorEvent(_, GroupMonitorCore.Event event) ->
-                    monitor.onPeerEvent(event);
+            case CoordinatorPeers.Message.MonitorEvent(_, GroupMonitorCore.Event event) -> {
+                if (inbox.size() < PEER_MESSAGES_MAX)
+                    inbox.add(() -> monitor.handle(event, System.nanoTime()));
+            }
             case CoordinatorPeers.Message.CatalogSuspected(ShardGroupId group) ->
                     alarms.reportCatalog(group);
         }
@@ -208,5 +277,6 @@ public final class MonitorScheduler implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        inbox.add(() -> {});
     }
 }

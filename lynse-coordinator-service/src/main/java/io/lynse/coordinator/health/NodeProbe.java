@@ -20,9 +20,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Probes a node: sends the group's assignment and receives the node's status.
@@ -41,11 +43,32 @@ public interface NodeProbe {
     ProbeResult probe(String uri, GroupAssignment assignment, Duration timeout);
 
     /**
+     * A probe that may share a call with others. Exactly one callback runs. The callbacks must not
+     * block.
+     *
+     * @param probeAlone starts {@link #probe} on another thread, with the given timeout
+     */
+    record Request(
+            String uri,
+            GroupAssignment assignment,
+            Consumer<ProbeResult> onResult,
+            Consumer<Duration> probeAlone) {}
+
+    /** Starts the probes. Never blocks. */
+    default void startAll(List<Request> requests, Duration timeout) {
+        requests.forEach(request -> request.probeAlone().accept(timeout));
+    }
+
+    /**
      * Returns a probe that uses the network.
      *
      * @param tls verifies the nodes' certificates
      */
     static NodeProbe over(ShardClients shards, Tls tls) {
+        return new BatchingProbe(shards, perMember(shards, tls));
+    }
+
+    private static NodeProbe perMember(ShardClients shards, Tls tls) {
         HttpClient http = HttpClients.builder(tls.context()).build();
         return (uri, assignment, timeout) -> {
             ShardClient node = shards.at(uri);

@@ -124,6 +124,11 @@ public record NodeStatus(
         return new NodeStatus(member, NodeState.HEALTHY, report.problem(), breakerOpen, report, "");
     }
 
+    /** Returns this status for a member that has never responded, and may still be opening. */
+    public NodeStatus asUnknown() {
+        return new NodeStatus(member, NodeState.UNKNOWN, reason, breakerOpen);
+    }
+
     private NodeStatus withFallbackReason(String newReason) {
         return new NodeStatus(member, state, reason, breakerOpen, report, newReason);
     }

@@ -6,6 +6,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.wire.v1.GroupView;
 import io.lynse.wire.v1.MemberRef;
+import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.Replica;
 
 import java.util.List;
@@ -23,6 +24,14 @@ public record GroupAssignment(
 
     public GroupAssignment {
         owners = List.copyOf(owners);
+    }
+
+    ProbeRequest probeRequest(NodeAddress member) {
+        return ProbeRequest.newBuilder()
+                .setView(message())
+                .setUri(member.uri())
+                .setLeaseEpoch(image.lease().epoch().value())
+                .build();
     }
 
     GroupView message() {

@@ -16,10 +16,13 @@ import io.lynse.wire.MemoryWire;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
+import io.lynse.wire.v1.MemberProbe;
+import io.lynse.wire.v1.ProbeMembersRequest;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -86,16 +89,37 @@ public final class HostClient {
                                 .map(ImageWire::fromBytes));
     }
 
+    /** Probes several members of this host in one call. Never blocks. */
+    public void probeMembers(List<BatchedProbe> probes, Deadline deadline) {
+        var request = ProbeMembersRequest.newBuilder();
+        for (BatchedProbe probe : probes) {
+            request.addProbes(
+                    MemberProbe.newBuilder()
+                            .setMember(Objects.requireNonNull(probe.member().member()))
+                            .setRequest(probe.assignment().probeRequest(probe.member())));
+        }
+        reconnectIfFailed();
+        HostGrpc.newStub(channel)
+                // A virtual thread could wait behind CPU-bound requests.
+                .withExecutor(Runnable::run)
+                .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
+                .probeMembers(request.build(), new BatchedProbeReplies(probes));
+    }
+
+    /** Reconnects to a restarted host immediately, instead of waiting for gRPC's backoff. */
+    private void reconnectIfFailed() {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+    }
+
     private HostStatus call(DescribeHostRequest request, Deadline deadline) {
         return call(request, deadline, HostClient::status);
     }
 
     private <T> T call(
             DescribeHostRequest request, Deadline deadline, Function<HostReport, T> decode) {
-        // Reconnect to a restarted host immediately, instead of waiting for gRPC's backoff.
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
+        reconnectIfFailed();
         try {
             return decode.apply(
                     HostGrpc.newBlockingV2Stub(channel)

@@ -95,6 +95,11 @@ public record NodeReport(
     }
 
     public static NodeReport of(ProbeReply reply) {
+        return of(reply, MemoryWire.usage(reply.getMemoryList()));
+    }
+
+    /** Decodes a reply whose host has reported the memory separately. */
+    static NodeReport of(ProbeReply reply, List<MemoryUsage> memory) {
         return new NodeReport(
                 new NodeId(reply.getNodeId()),
                 reply.getVersion(),
@@ -129,7 +134,7 @@ public record NodeReport(
                 reply.getFormatLevel(),
                 reply.getHasStreams(),
                 reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null,
-                MemoryWire.usage(reply.getMemoryList()),
+                memory,
                 Set.copyOf(reply.getColdCollectionsList()),
                 reply.getStreamCount());
     }

@@ -599,14 +599,7 @@ public final class ShardClient {
 
     /** Like {@link #probe(View, Deadline)}, but over the given transport. */
     public ProbeOutcome probe(GroupAssignment assignment, Transport transport, Deadline deadline) {
-        return probe(
-                transport,
-                ProbeRequest.newBuilder()
-                        .setView(assignment.message())
-                        .setUri(address.uri())
-                        .setLeaseEpoch(assignment.image().lease().epoch().value())
-                        .build(),
-                deadline);
+        return probe(transport, assignment.probeRequest(address), deadline);
     }
 
     /** Like {@link #probe(View, Deadline)}, but without sending an assignment. */

@@ -54,6 +54,20 @@ class GroupMonitorCoreTest {
     }
 
     @Test
+    void roundAlignsResponsiveMembersAndKeepsTheScheduleOfOthers() {
+        tick(0, LEADER);
+        probed(A, UNRESPONSIVE, 1, LEADER);
+        probed(B, connectedReplica(), 1, LEADER);
+
+        assertThat(core.onEvent(new Event.RoundStarted(), group, LEADER, at(400)))
+                .containsExactly(new Action.Probe(B));
+        probed(B, connectedReplica(), 401, LEADER);
+
+        assertThat(tick(1000, LEADER)).containsExactly(new Action.Probe(A));
+        assertThat(core.nextDue(at(1000))).isEqualTo(at(1400));
+    }
+
+    @Test
     void replacesDeadPrimaryAfterThreeRefusedConnections() {
         probeHealthy(core, LEADER);
         tick(1000, LEADER);

@@ -16,7 +16,10 @@ import io.lynse.coordinator.health.ProbeResult;
 import io.lynse.coordinator.lease.FixedLeadership;
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.shardclient.FakeShard;
+import io.lynse.coordinator.shardclient.GroupAssignment;
+import io.lynse.coordinator.shardclient.HostedClusters;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
@@ -34,6 +37,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,6 +112,43 @@ class MonitorSchedulerTest {
     }
 
     @Test
+    void groupsProbeTogetherAndAMemberThatHasNotOpenedIsNotSuspect() {
+        ClusterImage image =
+                ClusterImage.initial(
+                        "cluster", 64, 4, 1, List.of("a:9400"), List.of(HostedClusters.host("a")));
+        var batchSizes = new CopyOnWriteArrayList<Integer>();
+        var unopened =
+                new NodeProbe() {
+                    @Override
+                    public ProbeResult probe(
+                            String uri, GroupAssignment assignment, Duration timeout) {
+                        return new ProbeResult.Unresponsive("not running");
+                    }
+
+                    @Override
+                    public void startAll(List<Request> requests, Duration timeout) {
+                        batchSizes.add(requests.size());
+                        NodeProbe.super.startAll(requests, timeout);
+                    }
+                };
+        try (var shards = ShardClients.overChannels(FakeShard::channel);
+                var scheduler =
+                        new MonitorScheduler(
+                                context(image, unopened, shards, LONG),
+                                NodeBreaker.registry(3),
+                                _ -> fail(),
+                                new GroupMonitorCore.Settings(LONG, true))) {
+            scheduler.start();
+
+            assertThat(batchSizes).containsExactly(4);
+            for (ShardGroupImage group : image.groups().values()) {
+                assertThat(health.node(group.primary().uri()).orElseThrow().state())
+                        .isEqualTo(NodeState.UNKNOWN);
+            }
+        }
+    }
+
+    @Test
     void probeThatAShutdownInterruptsLogsNoError() throws InterruptedException {
         var blocking = new AtomicBoolean();
         var blockedProbe = new AtomicReference<@Nullable Thread>();
@@ -153,9 +194,16 @@ class MonitorSchedulerTest {
                         new Epoch(1),
                         1,
                         List.of());
-        var authority =
-                new InMemoryAuthority(
-                        ClusterImage.initial("cluster", 8, Durability.DEFAULT, List.of(group)));
+        return context(
+                ClusterImage.initial("cluster", 8, Durability.DEFAULT, List.of(group)),
+                probe,
+                shards,
+                detectionTime);
+    }
+
+    private MonitorContext context(
+            ClusterImage image, NodeProbe probe, ShardClients shards, Duration detectionTime) {
+        var authority = new InMemoryAuthority(image);
         var promotions = new PromotionStats();
         return new MonitorContext(
                 authority,

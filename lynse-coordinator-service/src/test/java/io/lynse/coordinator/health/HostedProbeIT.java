@@ -26,6 +26,8 @@ import io.lynse.tls.Tls;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
+import io.lynse.wire.v1.ProbeMembersReply;
+import io.lynse.wire.v1.ProbeMembersRequest;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;
@@ -36,9 +38,12 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Tests the clients of one host and its members over a real socket. */
 class HostedProbeIT {
@@ -51,6 +56,7 @@ class HostedProbeIT {
     private final Set<String> connections = ConcurrentHashMap.newKeySet();
     private final ShardClients shards = ShardClients.overNetwork(null, Tls.NONE);
     private final NodeProbe probe = NodeProbe.over(shards, Tls.NONE);
+    private final List<StreamObserver<ProbeMembersReply>> batches = new CopyOnWriteArrayList<>();
     private final Server server;
     private final String host;
 
@@ -121,11 +127,67 @@ class HostedProbeIT {
         assertThat(status.dialBackNodeId()).isEqualTo(new NodeId("b"));
     }
 
+    @Test
+    void membersShareOneCallAndOnlyAHungMemberTimesOut() {
+        List<CompletableFuture<ProbeResult>> results = startBatch();
+        var reply = ProbeMembersReply.newBuilder();
+        reply.addResultsBuilder()
+                .setIndex(1)
+                .getReplyBuilder()
+                .setNodeId("member")
+                .setRole("replica");
+
+        batches.getFirst().onNext(reply.build());
+
+        assertThat(results.get(1))
+                .succeedsWithin(TIMEOUT)
+                .isInstanceOf(ProbeResult.Responded.class);
+        assertThat(results.get(0)).isNotDone();
+
+        batches.getFirst().onError(Status.DEADLINE_EXCEEDED.asException());
+
+        assertThat(results.get(0))
+                .succeedsWithin(TIMEOUT)
+                .isInstanceOf(ProbeResult.Unresponsive.class);
+        assertThat(batches).hasSize(1);
+    }
+
+    @Test
+    void membersOfAnOlderHostAreProbedAlone() {
+        List<CompletableFuture<ProbeResult>> results = startBatch();
+
+        batches.getFirst().onError(Status.UNIMPLEMENTED.asException());
+
+        for (CompletableFuture<ProbeResult> result : results) {
+            assertThat(result).succeedsWithin(TIMEOUT).isInstanceOf(ProbeResult.Responded.class);
+        }
+    }
+
+    private List<CompletableFuture<ProbeResult>> startBatch() {
+        var results = new ArrayList<CompletableFuture<ProbeResult>>();
+        var requests = new ArrayList<NodeProbe.Request>();
+        for (String member : CREATED) {
+            var result = new CompletableFuture<ProbeResult>();
+            results.add(result);
+            requests.add(
+                    new NodeProbe.Request(
+                            host + "/" + member,
+                            assignment(),
+                            result::complete,
+                            _ -> Thread.startVirtualThread(() -> result.complete(probe(member)))));
+        }
+        probe.startAll(requests, TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> !batches.isEmpty());
+        return results;
+    }
+
     private ProbeResult probe(String member) {
+        return probe.probe(host + "/" + member, assignment(), TIMEOUT);
+    }
+
+    private GroupAssignment assignment() {
         ClusterImage image = HostedClusters.image("a");
-        var assignment =
-                new GroupAssignment(image, image.group(new ShardGroupId("g00")), "", List.of(host));
-        return probe.probe(host + "/" + member, assignment, TIMEOUT);
+        return new GroupAssignment(image, image.group(new ShardGroupId("g00")), "", List.of(host));
     }
 
     private final class MemberCheck implements ServerInterceptor {
@@ -150,7 +212,13 @@ class HostedProbeIT {
         }
     }
 
-    private static final class FakeHost extends HostGrpc.HostImplBase {
+    private final class FakeHost extends HostGrpc.HostImplBase {
+        @Override
+        public void probeMembers(
+                ProbeMembersRequest request, StreamObserver<ProbeMembersReply> reply) {
+            batches.add(reply);
+        }
+
         @Override
         public void describe(DescribeHostRequest request, StreamObserver<HostReport> reply) {
             reply.onNext(

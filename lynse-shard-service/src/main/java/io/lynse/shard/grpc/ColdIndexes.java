@@ -33,12 +33,11 @@ final class ColdIndexes {
     }
 
     /** Returns the ids of the collections, or an older list if the engine is slow. */
-    List<Long> collectionIds() {
-        refreshIfDue()
-                .handle((_, _) -> true)
-                .completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
-        return known;
+    CompletableFuture<List<Long>> collectionIds() {
+        if (engine.largestCollectionId() == 0) return CompletableFuture.completedFuture(List.of());
+        return refreshIfDue()
+                .handle((_, _) -> known)
+                .completeOnTimeout(known, WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized CompletableFuture<?> refreshIfDue() {

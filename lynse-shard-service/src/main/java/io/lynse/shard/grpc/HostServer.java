@@ -74,8 +74,8 @@ public final class HostServer implements AutoCloseable {
             Function<String, Optional<MemberEndpoint>> members) {
         owners =
                 new OwnerService(owner, () -> clusterId.get().orElse(null), credentials.channels());
-        var host = new HostService(description, clusterId, cache, credentials.channels());
         var router = new MemberRouter(members);
+        var host = new HostService(description, clusterId, cache, credentials.channels(), router);
         var key = new ApiKeyInterceptor(credentials.keys());
         server =
                 GrpcServer.listener(address, credentials, callExecutor, controlExecutor)

@@ -18,11 +18,14 @@ import io.lynse.memory.MemoryPool;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.HostWire;
 import io.lynse.metadata.wire.ImageWire;
+import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.wire.MemoryWire;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
+import io.lynse.wire.v1.ProbeMembersReply;
+import io.lynse.wire.v1.ProbeMembersRequest;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The {@code Host} service. Its method blocks while it dials back. */
+/** The {@code Host} service. {@code Describe} blocks while it dials back. */
 final class HostService extends HostGrpc.HostImplBase {
 
     /** The size of the service's thread pool. */
@@ -63,6 +66,7 @@ final class HostService extends HostGrpc.HostImplBase {
     private final Supplier<Optional<String>> clusterId;
     private final Supplier<Optional<ClusterImage>> cache;
     private final Function<String, ManagedChannel> connect;
+    private final MemberRouter members;
     private final RecentApplicants applicants = new RecentApplicants();
     private final Semaphore dialPermits = new Semaphore(DIALS_MAX);
     private volatile ClusterPoll lastPoll = ClusterPoll.NONE;
@@ -77,7 +81,9 @@ final class HostService extends HostGrpc.HostImplBase {
             Supplier<HostDescription> description,
             Supplier<Optional<String>> clusterId,
             Supplier<Optional<ClusterImage>> cache,
-            Function<String, ManagedChannel> connect) {
+            Function<String, ManagedChannel> connect,
+            MemberRouter members) {
+        this.members = members;
         this.cache = cache;
         this.description = description;
         this.clusterId = clusterId;
@@ -87,6 +93,15 @@ final class HostService extends HostGrpc.HostImplBase {
     @Override
     public void describe(DescribeHostRequest request, StreamObserver<HostReport> reply) {
         Replies.respond(Replies.toleratingCancel(reply), () -> report(request));
+    }
+
+    @Override
+    public void probeMembers(ProbeMembersRequest request, StreamObserver<ProbeMembersReply> reply) {
+        Deadline deadline = Deadlines.current();
+        ProbeBatch.run(
+                request.getProbesList(),
+                probe -> members.startProbe(probe, deadline),
+                Replies.toleratingCancel(reply));
     }
 
     private HostReport report(DescribeHostRequest request) {

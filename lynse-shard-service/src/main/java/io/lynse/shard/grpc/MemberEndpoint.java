@@ -16,10 +16,14 @@ import io.lynse.shard.snapshot.SnapshotLeases;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
+import io.lynse.wire.v1.ProbeReply;
+import io.lynse.wire.v1.ProbeRequest;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +38,7 @@ public final class MemberEndpoint implements AutoCloseable {
     private final ExecutorService responseExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-reply-", 0).factory());
     private final StaleEpochCounter staleEpochCounter = new StaleEpochCounter();
+    private final ShardService shard;
     private final OpenCalls requests;
     private final OpenCalls replicationStreams;
     private final SnapshotLeases snapshotLeases;
@@ -60,7 +65,7 @@ public final class MemberEndpoint implements AutoCloseable {
         replicationStreams = new OpenCalls(name);
         snapshotLeases =
                 new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
-        var shard =
+        shard =
                 new ShardService(
                         engine,
                         streams,
@@ -96,6 +101,13 @@ public final class MemberEndpoint implements AutoCloseable {
         var handler =
                 (ServerCallHandler<Q, R>) Objects.requireNonNull(handlers.get(method), method);
         return handler.startCall(call, headers);
+    }
+
+    /** Starts a probe without blocking. Returns empty if the member is stopping. */
+    Optional<CompletableFuture<ProbeReply>> startProbe(ProbeRequest request, Deadline deadline) {
+        return requests.isRejecting()
+                ? Optional.empty()
+                : Optional.of(shard.startProbe(request, deadline));
     }
 
     /**

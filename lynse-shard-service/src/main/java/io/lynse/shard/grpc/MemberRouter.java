@@ -8,10 +8,15 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.wire.v1.MemberProbe;
+import io.lynse.wire.v1.ProbeReply;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Passes each call to the hosted member that its header names. */
@@ -48,14 +53,23 @@ record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
 
     /** Rejects a call with an error that tells the caller that nothing was executed. */
     static <Q> ServerCall.Listener<Q> rejectAbsent(ServerCall<Q, ?> call, String member) {
-        return reject(
-                call,
-                new LynseError.Unavailable(
-                        "member "
-                                + member
-                                + " is not running on this node; it is starting, has failed or has"
-                                + " moved",
-                        RETRY_AFTER));
+        return reject(call, absent(member));
+    }
+
+    private static LynseError absent(String member) {
+        return new LynseError.Unavailable(
+                "member "
+                        + member
+                        + " is not running on this node; it is starting, has failed or has"
+                        + " moved",
+                RETRY_AFTER);
+    }
+
+    /** Starts the probe of one member without blocking. */
+    CompletableFuture<ProbeReply> startProbe(MemberProbe probe, Deadline deadline) {
+        return members.apply(probe.getMember())
+                .flatMap(endpoint -> endpoint.startProbe(probe.getRequest(), deadline))
+                .orElseThrow(() -> new LynseException(absent(probe.getMember())));
     }
 
     private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, LynseError error) {

@@ -50,6 +50,10 @@ final class OpenCalls implements ServerInterceptor {
         if (open.isEmpty()) notifyAll();
     }
 
+    synchronized boolean isRejecting() {
+        return rejecting;
+    }
+
     synchronized void rejectNewCalls() {
         rejecting = true;
     }

@@ -28,6 +28,7 @@ import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.IndexBuildWaiter;
 import io.lynse.shard.entry.ReplicatedWriter;
 import io.lynse.shard.membership.Fence;
+import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.RuntimeState;
@@ -115,6 +116,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
@@ -576,6 +578,42 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     private ProbeReply applyProbe(ProbeRequest request) {
+        GroupView view = acceptProbe(request);
+        List<Long> cold = coldIndexes.collectionIds().join();
+        return probeReply(member.probe(view, request.getUri(), Deadlines.current()), cold)
+                .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
+                .build();
+    }
+
+    /**
+     * Starts a probe without blocking. The reply has no memory report. If the member hangs, the
+     * result never completes.
+     */
+    CompletableFuture<ProbeReply> startProbe(ProbeRequest request, Deadline deadline) {
+        GroupView view = acceptProbe(request);
+        return coldIndexes
+                .collectionIds()
+                .thenCompose(
+                        cold -> {
+                            var status = new CompletableFuture<MemberDriver.ProbeResult>();
+                            // Chained first, so that the thread that the host's members share never
+                            // builds a reply.
+                            var reply =
+                                    status.thenApply(result -> probeReply(result, cold).build());
+                            if (!member.tryStartProbe(view, request.getUri(), status)) {
+                                var _ =
+                                        status.completeAsync(
+                                                () ->
+                                                        member.probe(
+                                                                view, request.getUri(), deadline),
+                                                executor);
+                            }
+                            return reply;
+                        });
+    }
+
+    /** Records the lease of a probe, and returns its view. */
+    private @Nullable GroupView acceptProbe(ProbeRequest request) {
         var view =
                 request.hasView()
                         ? Replies.decode("view", () -> ViewWire.view(request.getView()))
@@ -587,11 +625,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
             leases.observe(lease);
         }
-        List<Long> cold = coldIndexes.collectionIds();
-        return probeReply(member.probe(view, request.getUri(), Deadlines.current()), cold);
+        return view;
     }
 
-    private ProbeReply probeReply(MemberDriver.ProbeResult viewResult, List<Long> cold) {
+    private ProbeReply.Builder probeReply(MemberDriver.ProbeResult viewResult, List<Long> cold) {
         RuntimeState now = membership.state();
         MemberReport report = viewResult.report();
         Optional<String> rejection = viewResult.rejection();
@@ -629,7 +666,6 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.LATEST)
                         .setHasStreams(streams != null && streams.hasStreams())
                         .setStreamCount(streams == null ? 0 : streams.streamCount())
-                        .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                         .addAllColdCollections(cold)
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();
@@ -642,7 +678,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         viewResult
                 .unreached()
                 .forEach((uri, reason) -> response.addUnreached(unreached(uri, reason)));
-        return response.build();
+        return response;
     }
 
     private static Unreached unreached(String uri, String reason) {

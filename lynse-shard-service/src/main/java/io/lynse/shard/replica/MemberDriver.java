@@ -234,17 +234,30 @@ public final class MemberDriver implements AutoCloseable {
             current = begin();
         }
         RunningMember member = current.member();
-        return await(
-                current.loop()
-                        .submit(
-                                () ->
-                                        new ProbeResult(
-                                                view == null
-                                                        ? Optional.empty()
-                                                        : member.onView(view, uri),
-                                                member.report(),
-                                                member.unreached())),
-                deadline);
+        return await(current.loop().submit(() -> runProbe(member, view, uri)), deadline);
+    }
+
+    /**
+     * Like {@link #probe}, but never blocks.
+     *
+     * @param result is completed on the member's thread; never if the member hangs or stops
+     * @return false if this node has no view yet, in which case nothing was started
+     */
+    public boolean tryStartProbe(
+            @Nullable GroupView view, String uri, CompletableFuture<ProbeResult> result) {
+        Running current = running;
+        if (current == null) return false;
+        if (view != null) shutdown.onProbe();
+        current.loop().execute(() -> result.complete(runProbe(current.member(), view, uri)));
+        return true;
+    }
+
+    private static ProbeResult runProbe(
+            RunningMember member, @Nullable GroupView view, String uri) {
+        return new ProbeResult(
+                view == null ? Optional.empty() : member.onView(view, uri),
+                member.report(),
+                member.unreached());
     }
 
     private synchronized Optional<String> prepareToJoin(GroupView view, String uri) {

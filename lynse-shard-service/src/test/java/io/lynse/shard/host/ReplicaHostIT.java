@@ -45,8 +45,10 @@ import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.GroupView;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
+import io.lynse.wire.v1.MemberProbeResult;
 import io.lynse.wire.v1.MemberRef;
 import io.lynse.wire.v1.NumberedSearch;
+import io.lynse.wire.v1.ProbeMembersRequest;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;
@@ -121,6 +123,34 @@ class ReplicaHostIT {
         assertThat(registry.get("lynse.member.last.lsn").tag("member", FIRST).gauge().value())
                 .isEqualTo((double) status(FIRST).getLastLsn());
         assertAbsent("g02-3");
+    }
+
+    @Test
+    void oneCallDeliversViewsAndReportsEachMember() {
+        var request = ProbeMembersRequest.newBuilder();
+        request.addProbesBuilder()
+                .setMember(FIRST)
+                .getRequestBuilder()
+                .setView(view(FIRST))
+                .setUri(uri(FIRST));
+        request.addProbesBuilder().setMember("g02-3");
+        request.addProbesBuilder().setMember(SECOND);
+
+        // The first call starts the member's thread, and the second one runs on that thread.
+        for (int call = 0; call < 2; call++) {
+            var results = new MemberProbeResult[3];
+            HostGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(1, TimeUnit.MINUTES)
+                    .probeMembers(request.build())
+                    .forEachRemaining(
+                            reply ->
+                                    reply.getResultsList()
+                                            .forEach(each -> results[each.getIndex()] = each));
+
+            assertThat(results[0].getReply().getRole()).isEqualTo("primary");
+            assertThat(results[1].getFailure()).contains("g02-3");
+            assertThat(results[2].getReply().getNodeId()).isEqualTo(status(SECOND).getNodeId());
+        }
     }
 
     @Test

@@ -134,6 +134,14 @@ public final class SimCoordinator {
                     () -> monitor.on(new GroupMonitorCore.Event.Tick()));
         }
         scheduleEvery(100 * World.MILLI, this::renew);
+        // Rounds only add probes. The seeds that detect planted bugs rely on the schedule without
+        // them.
+        if (image.topology() != null && simulation.bug.equals(PlantedBug.NONE)) {
+            var round = new GroupMonitorCore.Event.RoundStarted();
+            scheduleEvery(
+                    SimGroupMonitor.INTERVAL,
+                    () -> monitors.values().forEach(monitor -> monitor.on(round)));
+        }
     }
 
     public void crash() {

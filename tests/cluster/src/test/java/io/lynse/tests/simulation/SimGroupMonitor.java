@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 final class SimGroupMonitor {
 
-    private static final long INTERVAL = 500 * World.MILLI;
+    static final long INTERVAL = 500 * World.MILLI;
     private static final int FAILURES = 3;
 
     private final SimCoordinator coordinator;

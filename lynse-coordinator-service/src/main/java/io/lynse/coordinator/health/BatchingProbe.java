@@ -1,0 +1,63 @@
+package io.lynse.coordinator.health;
+
+import io.lynse.coordinator.shardclient.BatchedProbe;
+import io.lynse.coordinator.shardclient.GroupAssignment;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.model.Deadline;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+
+/**
+ * Probes the members of each host in one call. Every member still processes its own probe, so no
+ * report is older than the call.
+ *
+ * <p>If the call fails as a whole, each member is probed alone in the remaining time. That serves
+ * hosts of release 0.4.0, and identifies a dead process, a wrong key or a TLS failure.
+ */
+record BatchingProbe(ShardClients shards, NodeProbe perMember) implements NodeProbe {
+    @Override
+    public ProbeResult probe(String uri, GroupAssignment assignment, Duration timeout) {
+        return perMember.probe(uri, assignment, timeout);
+    }
+
+    @Override
+    public void startAll(List<Request> requests, Duration timeout) {
+        var byHost = new HashMap<String, List<Request>>();
+        for (Request request : requests) {
+            String uri = request.uri();
+            if (uri.startsWith("grpc")) {
+                byHost.computeIfAbsent(
+                                uri.substring(0, uri.lastIndexOf('/')), _ -> new ArrayList<>())
+                        .add(request);
+            } else {
+                request.probeAlone().accept(timeout);
+            }
+        }
+        byHost.forEach((host, batch) -> start(host, batch, timeout));
+    }
+
+    private void start(String host, List<Request> batch, Duration timeout) {
+        Deadline deadline = Deadline.after(timeout);
+        try {
+            shards.host(host)
+                    .probeMembers(
+                            batch.stream().map(request -> batched(request, deadline)).toList(),
+                            deadline);
+        } catch (RuntimeException notStarted) {
+            // Each probe needs a result. The separate probes report the cause.
+            batch.forEach(request -> request.probeAlone().accept(timeout));
+        }
+    }
+
+    private BatchedProbe batched(Request request, Deadline deadline) {
+        return new BatchedProbe(
+                shards.at(request.uri()).address(),
+                request.assignment(),
+                report -> request.onResult().accept(new ProbeResult.Responded(report, "")),
+                reason -> request.onResult().accept(new ProbeResult.Unresponsive(reason)),
+                () -> request.probeAlone().accept(Duration.ofNanos(deadline.remainingNanos())));
+    }
+}
