@@ -36,6 +36,11 @@ public interface ApproximateIndex {
         return part.part().size();
     }
 
+    /** Returns whether the index is built for the part. */
+    default boolean covers(SearchedPart part) {
+        return true;
+    }
+
     /** Like {@link #cost}, for the scan that follows if there are no candidates. */
     default long scanCost(SearchedPart part) {
         return part.scanCost();

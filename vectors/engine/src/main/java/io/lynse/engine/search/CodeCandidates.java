@@ -50,6 +50,11 @@ record CodeCandidates(
     }
 
     @Override
+    public boolean covers(SearchedPart part) {
+        return find(part) != null;
+    }
+
+    @Override
     public boolean hasOwnCodes(VectorPart part) {
         return indexable.test(part);
     }

@@ -69,7 +69,8 @@ final class ExactSearch {
     }
 
     /**
-     * @param first the first request, whose metric and index all requests have
+     * @param first the first request, whose metric all requests have. Its index decides whether a
+     *     scan requests quantized vectors.
      * @param passes the scans that remain, grouped by their vectors
      */
     record PendingScans(

@@ -43,6 +43,12 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     }
 
     @Override
+    public boolean covers(SearchedPart part) {
+        return part.part() instanceof SegmentView segment
+                && GraphSearch.hasGraph(segment.reader(), index.graph().metric());
+    }
+
+    @Override
     public long scanCost(SearchedPart part) {
         if (!hasCodes(part)) return part.scanCost();
         return Math.min(part.scanCost(), (long) ROWS_PER_CODE * part.size());
@@ -74,8 +80,7 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     /** A selective filter makes a scan faster than a graph search. */
     private boolean usesGraph(SearchedPart part, int width) {
         return (part.selected() == null || !isScanFaster(width, part.size(), part.part().size()))
-                && part.part() instanceof SegmentView segment
-                && GraphSearch.hasGraph(segment.reader(), index.graph().metric());
+                && covers(part);
     }
 
     /** A short scan is preferred even if it is a little slower, because it is exact. */

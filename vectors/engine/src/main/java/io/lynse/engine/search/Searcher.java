@@ -26,8 +26,8 @@ import java.util.concurrent.Callable;
 
 /**
  * Runs queries against one view, and decides on which threads. A short search runs on the calling
- * thread. A few exact queries join the {@link SharedScans}. A batch is split over the pool.
- * Thread-safe.
+ * thread. A few queries that mostly scan join the {@link SharedScans}. A batch is split over the
+ * pool. Thread-safe.
  */
 public final class Searcher {
 

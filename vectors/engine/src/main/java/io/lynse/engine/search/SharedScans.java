@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets concurrent exact searches share one pass over the vectors. Thread-safe.
+ * Lets concurrent searches share one pass over the vectors that no index covers. Thread-safe.
  *
  * <p>Each request is queued in the {@link ComputePool} like any other task. The thread that starts
  * a request also takes the queued requests for the same vectors and metric. No request waits for
  * another to arrive, so passes are shared only while all threads are busy.
  *
- * <p>Each request keeps its own view, filter, k, threshold, deadline and memory account. If a
- * shared pass fails, each request is repeated alone, so that only the causing request fails.
+ * <p>Each request keeps its own view, index, filter, k, threshold, deadline and memory account. If
+ * a shared pass fails, each request is repeated alone, so that only the causing request fails.
  */
 final class SharedScans {
 

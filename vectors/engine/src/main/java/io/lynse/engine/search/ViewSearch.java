@@ -52,7 +52,7 @@ record ViewSearch(
             if (index != null) rows = Math.min(rows, index.cost(part, options.k(), options.beam()));
             cost += (double) rows * view.dimension() * componentCost(part);
         }
-        return cost * queries.size() <= (index == null ? SHORT_SCAN_COST : SHORT_INDEX_COST);
+        return cost * queries.size() <= (isMostlyScan() ? SHORT_SCAN_COST : SHORT_INDEX_COST);
     }
 
     /** Returns whether the scans that the index did not replace are short. */
@@ -68,7 +68,24 @@ record ViewSearch(
 
     /** Returns whether most of the work is a scan that other requests can share. */
     boolean isSharable() {
-        return index == null && ScanOptions.supports(metric) && options.k() <= SHARED_K_MAX;
+        return isMostlyScan() && ScanOptions.supports(metric) && options.k() <= SHARED_K_MAX;
+    }
+
+    /** Returns whether there is no index, or the segments that it lacks dominate the work. */
+    private boolean isMostlyScan() {
+        if (index == null) return true;
+        long unindexedRows = 0;
+        for (SearchedPart part : parts) {
+            if (part.part() instanceof SegmentView && !part.isSparse() && !index.covers(part))
+                unindexedRows += part.scanCost();
+        }
+        if (unindexedRows * view.dimension() <= SHORT_SCAN_COST) return false;
+        long indexCost = 0;
+        for (SearchedPart part : parts) {
+            if (part.size() > 0 && index.covers(part))
+                indexCost += index.cost(part, options.k(), options.beam());
+        }
+        return unindexedRows > indexCost;
     }
 
     /** Identifies the vectors of the largest part. Views of one collection usually agree on it. */

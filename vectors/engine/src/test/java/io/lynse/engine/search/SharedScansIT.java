@@ -12,6 +12,8 @@ import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.Distances;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphSpec;
+import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.PartRows;
@@ -149,6 +151,37 @@ class SharedScansIT {
         for (int i = 0; i < requests.size(); i++) {
             assertExact(requests.get(i), results.get(i).join());
         }
+    }
+
+    @Test
+    void graphSearchesShareTheirScanOfManyUnlinkedRows() throws IOException {
+        assertThat(graphRequest().isSharable()).isFalse();
+        add(11 * SEGMENT_ROWS);
+        collection.flush();
+        List<ViewSearch> requests =
+                List.of(
+                        graphRequest(),
+                        request(everyNth(view(), 3), Metric.IP, TEN, 1),
+                        graphRequest());
+        assertThat(requests).allMatch(request -> request.isSharable() && !request.isShort());
+        List<CompletableFuture<List<Hits>>> results = runQueued(disabled, requests);
+        for (int i = 0; i < requests.size(); i++) {
+            assertExact(requests.get(i), results.get(i).join());
+        }
+    }
+
+    private ViewSearch graphRequest() {
+        ViewSearch exact = request(FilteredRows.all(view()), Metric.IP, TEN, 1);
+        var graph = new GraphCandidates(new HnswIndex(new GraphSpec(Metric.IP, 16, 128), 64));
+        return new ViewSearch(
+                exact.view(),
+                exact.parts(),
+                Metric.IP,
+                graph,
+                exact.queries(),
+                TEN,
+                exact.memory(),
+                exact.deadline());
     }
 
     @Test
