@@ -21,6 +21,7 @@ import io.lynse.engine.warmup.StartupWarmUp;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetFiles;
@@ -132,6 +133,7 @@ final class VectorDataset implements Dataset {
             var started =
                     new StartupWarmUp(
                             warmUpDirectory,
+                            Deadline.after(StartupWarmUp.WINDOW),
                             IdleCpuDetector.ofThisMachine(resources.readLoad::isHigh),
                             host.hasNewEntries(),
                             resources.quantizedVectors::startWarmUp);

@@ -50,16 +50,22 @@ import java.util.function.BooleanSupplier;
  * without fsync. The collection always uses the same directory, so that startup removes what a
  * killed process left behind. The warm-up costs about 1.6 CPU-seconds, mostly in the compiler. It
  * therefore runs only while other processes use at most half of the CPU, and stops when real work
- * arrives or the wait times out.
+ * arrives.
  *
  * <p>The exact search kernels are warmed up at the next idle moment, because a replica may receive
  * no search until it is promoted. Their warm-up does not stop for real work, so on a busy machine
  * it would delay the start and the first log events.
+ *
+ * <p>No step begins after the deadline. A node that was busy until then has compiled the code that
+ * its work needs, and a later warm-up would only use the CPU of an idle node.
  */
 public final class StartupWarmUp implements AutoCloseable {
 
     /** More batches would not help: the code that remains cold is not reached by these rows. */
     static final int BATCHES = 20;
+
+    /** The time after a start in which the warm-up can run. */
+    public static final Duration WINDOW = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(StartupWarmUp.class);
     private static final int ROWS_PER_BATCH = 500;
@@ -67,13 +73,14 @@ public final class StartupWarmUp implements AutoCloseable {
     private static final int FLUSH_ROWS = 2_000;
     private static final long MEMTABLE_BYTES = 32 << 20;
     private static final long INDEX_BYTES = 1 << 20;
-    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+
     private static final long POLL_MILLIS = 200;
     private static final long IDLE_POLL_MILLIS = 1_000;
     private static final int WRITE_ID_BYTES = 16;
     private static final CollectionId COLLECTION = new CollectionId(1);
 
     private final Path directory;
+    private final Deadline deadline;
     private final IdleCpuDetector cpu;
     private final BooleanSupplier isBusy;
     private final Runnable kernelWarmUp;
@@ -90,8 +97,13 @@ public final class StartupWarmUp implements AutoCloseable {
      * @param kernelWarmUp warms up the search kernels afterwards
      */
     public StartupWarmUp(
-            Path directory, IdleCpuDetector cpu, BooleanSupplier isBusy, Runnable kernelWarmUp) {
+            Path directory,
+            Deadline deadline,
+            IdleCpuDetector cpu,
+            BooleanSupplier isBusy,
+            Runnable kernelWarmUp) {
         this.directory = directory;
+        this.deadline = deadline;
         this.cpu = cpu;
         this.isBusy = isBusy;
         this.kernelWarmUp = kernelWarmUp;
@@ -182,7 +194,7 @@ public final class StartupWarmUp implements AutoCloseable {
         try (var indexes = new SegmentIndexCache(INDEX_BYTES);
                 ReadView view = collection.view()) {
             new FilterCache(indexes)
-                    .select(view, new Condition("size = 1"), Deadline.after(WAIT_MAX));
+                    .select(view, new Condition("size = 1"), Deadline.after(WINDOW));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -230,8 +242,7 @@ public final class StartupWarmUp implements AutoCloseable {
      * closing.
      */
     private boolean awaitSpareCpu() {
-        long end = System.nanoTime() + WAIT_MAX.toNanos();
-        while (stop.getCount() > 0 && !isBusy.getAsBoolean()) {
+        while (stop.getCount() > 0 && !deadline.passed() && !isBusy.getAsBoolean()) {
             long now = System.nanoTime();
             // Too soon for a new load sample.
             if (lastSpareCpuNanos != 0
@@ -243,7 +254,6 @@ public final class StartupWarmUp implements AutoCloseable {
                 return true;
             }
             lastSpareCpuNanos = 0;
-            if (now >= end) return false;
             try {
                 if (stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) return false;
             } catch (InterruptedException interrupted) {
@@ -253,10 +263,12 @@ public final class StartupWarmUp implements AutoCloseable {
         return false;
     }
 
-    /** Waits until the machine is idle. Returns false if the engine is closing. */
+    /**
+     * Waits until the machine is idle. Returns false at the deadline, or if the engine is closing.
+     */
     private boolean awaitIdle() {
         try {
-            while (!stop.await(IDLE_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!deadline.passed() && !stop.await(IDLE_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 if (cpu.isIdle()) return true;
             }
         } catch (InterruptedException interrupted) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 
@@ -44,10 +45,30 @@ class StartupWarmUpIT {
         var kernels = new CountDownLatch(1);
         try (var warmUp =
                 new StartupWarmUp(
-                        directory.resolve("warm-up"), IDLE_CPU, () -> false, kernels::countDown)) {
+                        directory.resolve("warm-up"),
+                        Deadline.after(Duration.ofHours(1)),
+                        IDLE_CPU,
+                        () -> false,
+                        kernels::countDown)) {
             warmUp.start();
             kernels.await();
         }
+    }
+
+    @Test
+    void anIdleMomentAfterTheDeadlineStartsNothing() {
+        var kernels = new AtomicInteger();
+        try (var warmUp =
+                new StartupWarmUp(
+                        directory.resolve("warm-up"),
+                        Deadline.after(Duration.ofSeconds(-1)),
+                        IDLE_CPU,
+                        () -> false,
+                        kernels::incrementAndGet)) {
+            warmUp.start();
+            await().atMost(Duration.ofMinutes(1)).until(() -> !warmUp.isRunning());
+        }
+        assertThat(kernels).hasValue(0);
     }
 
     /** Simulates {@code kill -9} during the warm-up. Leftover files must not accumulate. */
@@ -71,6 +92,7 @@ class StartupWarmUpIT {
         var warmUp =
                 new StartupWarmUp(
                         directory.resolve("warm-up"),
+                        Deadline.after(Duration.ofHours(1)),
                         NO_SPARE_CPU,
                         () -> {
                             checks.countDown();
@@ -102,7 +124,11 @@ class StartupWarmUpIT {
         var kernels = new CountDownLatch(1);
         try (var warmUp =
                 new StartupWarmUp(
-                        directory.resolve("warm-up"), cpu, () -> true, kernels::countDown)) {
+                        directory.resolve("warm-up"),
+                        Deadline.after(Duration.ofHours(1)),
+                        cpu,
+                        () -> true,
+                        kernels::countDown)) {
             warmUp.start();
             samples.await();
             assertThat(kernels.getCount()).isOne();
