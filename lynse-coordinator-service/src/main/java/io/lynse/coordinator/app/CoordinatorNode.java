@@ -41,6 +41,7 @@ import io.lynse.coordinator.restore.StoredFormation;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.ReadRouting;
 import io.lynse.coordinator.routing.RetryTimeouts;
+import io.lynse.coordinator.shardclient.LocalChannels;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.upload.ClusterBackupSource;
 import io.lynse.coordinator.upload.ImageUploader;
@@ -63,6 +64,7 @@ import io.lynse.snapshots.SnapshotService;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -155,8 +157,9 @@ public class CoordinatorNode {
     }
 
     @Bean
-    ShardClients shardClients(CoordinatorSettings settings, Tls tls) {
-        return ShardClients.overNetwork(settings.shardKeys().own(), tls);
+    ShardClients shardClients(
+            CoordinatorSettings settings, Tls tls, ObjectProvider<LocalChannels> local) {
+        return ShardClients.create(settings.shardKeys().own(), tls, local.getIfAvailable());
     }
 
     @Bean

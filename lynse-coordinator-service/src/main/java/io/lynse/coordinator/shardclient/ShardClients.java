@@ -8,6 +8,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ForwardingClientCall;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
@@ -75,29 +76,39 @@ public final class ShardClients implements AutoCloseable {
      * @param tls the trust settings for verifying node certificates
      */
     public static ShardClients overNetwork(@Nullable String apiKey, Tls tls) {
+        return create(apiKey, tls, null);
+    }
+
+    /**
+     * Like {@link #overNetwork}, but calls to the local host, if there is one, stay in the process.
+     */
+    public static ShardClients create(
+            @Nullable String apiKey, Tls tls, @Nullable LocalChannels local) {
         // A channel runs callbacks after its shutdown, so this executor never rejects a task.
         Executor callbacks = Thread::startVirtualThread;
         return new ShardClients(
                 node -> {
-                    var builder =
-                            NettyChannelBuilder.forAddress(
-                                            node.host(),
-                                            node.grpcPort(),
-                                            node.secure()
-                                                    ? tls.client()
-                                                    : InsecureChannelCredentials.create())
-                                    .executor(callbacks)
-                                    .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
-                                    .keepAliveTimeout(
-                                            KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                                    .withOption(
-                                            ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                                            CONNECT_MILLIS_MAX)
-                                    .maxInboundMessageSize(INBOUND_BYTES_MAX);
+                    LocalChannels own = local != null && local.host().equals(node) ? local : null;
+                    ManagedChannelBuilder<?> builder =
+                            own != null ? own.builder().get() : networkChannel(node, tls);
+                    builder.executor(callbacks);
                     if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
-                    return tls.reconnectOnRenewal(MisdirectedCalls.buildReconnecting(builder));
+                    return own != null
+                            ? builder.build()
+                            : tls.reconnectOnRenewal(MisdirectedCalls.buildReconnecting(builder));
                 },
                 HttpChannel.Resources.create(apiKey, tls));
+    }
+
+    private static NettyChannelBuilder networkChannel(NodeAddress node, Tls tls) {
+        return NettyChannelBuilder.forAddress(
+                        node.host(),
+                        node.grpcPort(),
+                        node.secure() ? tls.client() : InsecureChannelCredentials.create())
+                .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
+                .maxInboundMessageSize(INBOUND_BYTES_MAX);
     }
 
     /** Creates clients on custom channels, for tests. */

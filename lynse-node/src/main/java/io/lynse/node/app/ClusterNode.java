@@ -15,6 +15,8 @@ import io.lynse.coordinator.formation.SecondClusterMonitor;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.shardclient.LocalChannels;
+import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
@@ -122,6 +124,11 @@ class ClusterNode {
             return StartupInterrupter.runInterruptibly(
                     () -> HostBootstrap.resolve(local, clients, Deadline.after(UNLIMITED)));
         }
+    }
+
+    @Bean
+    LocalChannels localChannels(ReplicaHost host, HostBootstrap.Result bootstrap) {
+        return new LocalChannels(NodeAddress.parse(bootstrap.self().uri()), host::localChannel);
     }
 
     @Bean

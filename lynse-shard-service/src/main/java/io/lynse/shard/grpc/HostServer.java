@@ -1,11 +1,15 @@
 package io.lynse.shard.grpc;
 
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.metadata.ClusterImage;
@@ -17,6 +21,7 @@ import io.lynse.wire.v1.ShardGrpc;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -30,7 +35,8 @@ import java.util.function.Supplier;
 
 /**
  * The gRPC listener of a host. It serves {@code Host}, the cluster metadata and Raft itself, and
- * routes all other calls to a member. An instance is started and closed once.
+ * routes all other calls to a member. The coordinator of this process reaches the same services
+ * without the network. An instance is started and closed once.
  */
 public final class HostServer implements AutoCloseable {
 
@@ -57,6 +63,8 @@ public final class HostServer implements AutoCloseable {
     private final HealthStatusManager health = new HealthStatusManager();
     private final OwnerService owners;
     private final Server server;
+    private final String localName = InProcessServerBuilder.generateName();
+    private final Server local;
 
     /**
      * Creates a server that is not listening yet.
@@ -77,37 +85,38 @@ public final class HostServer implements AutoCloseable {
         var router = new MemberRouter(members);
         var host = new HostService(description, clusterId, cache, credentials.channels(), router);
         var key = new ApiKeyInterceptor(credentials.keys());
+        List<ServerServiceDefinition> services =
+                List.of(
+                        ServerInterceptors.interceptForward(
+                                host,
+                                key,
+                                new Deadlines(),
+                                new HostService.CallerAddressInterceptor()),
+                        ServerInterceptors.interceptForward(owners, key, new Deadlines()),
+                        ServerInterceptors.interceptForward(owner.inbound(), key, new Deadlines()),
+                        ServerInterceptors.intercept(
+                                router.route(ShardGrpc.getServiceDescriptor()), key),
+                        ServerInterceptors.intercept(
+                                router.route(CheckpointFilesGrpc.getServiceDescriptor()), key),
+                        ServerInterceptors.intercept(
+                                router.route(ReplicationGrpc.getServiceDescriptor()), key),
+                        ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), key),
+                        health.getHealthService().bindService());
+
+        // gRPC selects a call's executor on the default executor, so the default must not wait for
+        // a
+        // virtual thread.
         server =
                 GrpcServer.listener(address, credentials, callExecutor, controlExecutor)
-                        // gRPC selects a call's executor on the default executor, so the default
-                        // must not wait for a virtual thread.
                         .directExecutor()
                         .callExecutor(new HostExecutorSupplier())
-                        .addService(
-                                ServerInterceptors.interceptForward(
-                                        host,
-                                        key,
-                                        new Deadlines(),
-                                        new HostService.CallerAddressInterceptor()))
-                        .addService(
-                                ServerInterceptors.interceptForward(owners, key, new Deadlines()))
-                        .addService(
-                                ServerInterceptors.interceptForward(
-                                        owner.inbound(), key, new Deadlines()))
-                        .addService(
-                                ServerInterceptors.intercept(
-                                        router.route(ShardGrpc.getServiceDescriptor()), key))
-                        .addService(
-                                ServerInterceptors.intercept(
-                                        router.route(CheckpointFilesGrpc.getServiceDescriptor()),
-                                        key))
-                        .addService(
-                                ServerInterceptors.intercept(
-                                        router.route(ReplicationGrpc.getServiceDescriptor()), key))
-                        .addService(
-                                ServerInterceptors.intercept(
-                                        ProtoReflectionServiceV1.newInstance(), key))
-                        .addService(health.getHealthService())
+                        .addServices(services)
+                        .build();
+        local =
+                InProcessServerBuilder.forName(localName)
+                        .directExecutor()
+                        .callExecutor(new LocalExecutorSupplier())
+                        .addServices(services)
                         .build();
     }
 
@@ -118,7 +127,16 @@ public final class HostServer implements AutoCloseable {
      */
     public void start() throws IOException {
         server.start();
+        local.start();
         health.setStatus("", ServingStatus.SERVING);
+    }
+
+    /**
+     * Returns a builder of an in-process channel. Such a channel passes messages by reference, so a
+     * message must not wrap memory that its sender frees or reuses.
+     */
+    public ManagedChannelBuilder<?> localChannel() {
+        return InProcessChannelBuilder.forName(localName);
     }
 
     /** Returns the bound port. */
@@ -132,6 +150,7 @@ public final class HostServer implements AutoCloseable {
         health.enterTerminalState();
         owners.endWatches();
         server.shutdown();
+        local.shutdown();
     }
 
     /** Cancels the remaining calls after a short wait. Stop the members first. */
@@ -146,10 +165,26 @@ public final class HostServer implements AutoCloseable {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
+        local.shutdownNow();
         callExecutor.shutdown();
         controlExecutor.shutdown();
         hostExecutor.shutdown();
         owners.close();
+    }
+
+    /**
+     * Keeps all {@code Shard} calls off the transport thread. In process, that is the caller's
+     * thread, which can hold a lock that a reply needs.
+     */
+    private final class LocalExecutorSupplier implements ServerCallExecutorSupplier {
+        private final HostExecutorSupplier others = new HostExecutorSupplier();
+
+        @Override
+        public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+            return ShardGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                    ? callExecutor
+                    : others.getExecutor(call, headers);
+        }
     }
 
     /** Selects an executor for every call, so that no service blocks a transport thread. */

@@ -1,5 +1,6 @@
 package io.lynse.shard.host;
 
+import io.grpc.ManagedChannelBuilder;
 import io.lynse.memory.RequestMemorySource;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
@@ -247,6 +248,11 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     /** Returns the bound gRPC port. */
     public int port() {
         return server.port();
+    }
+
+    /** See {@link HostServer#localChannel}. */
+    public ManagedChannelBuilder<?> localChannel() {
+        return server.localChannel();
     }
 
     /**
