@@ -15,6 +15,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>The member that served the previous step or page.
+ *   <li>For a search, the primary, which needs no confirmation from another member.
  *   <li>The member in this process, unless the read is an approximate search. Its pages can arrive
  *       at different coordinators, which must all choose the same member.
  *   <li>The first member by rendezvous hashing. An approximate search hashes its vector. Other
@@ -26,8 +27,8 @@ final class MemberChoice {
     private static final int SLOW_FACTOR = 3;
     private static final long SLOW_MARGIN_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** A read leaves the local member early, so that one coordinator can use all machines. */
-    private static final int LOCAL_MARGIN_CALLS = 1;
+    /** An exact read leaves its home early, so that one coordinator can use all machines. */
+    private static final int EXACT_MARGIN_CALLS = 1;
 
     /** Random imbalance must not move a read whose result depends on its member. */
     private static final int AFFINITY_MARGIN_CALLS = 8;
@@ -64,8 +65,13 @@ final class MemberChoice {
 
     /**
      * @param previous the address of the member that served the previous step or page, or null
+     * @param primary the primary if the read is a search, otherwise null
      */
-    record Read(Affinity affinity, long key, @Nullable String previous) {}
+    record Read(
+            Affinity affinity,
+            long key,
+            @Nullable String previous,
+            @Nullable MemberImage primary) {}
 
     /**
      * @param hedge the member to ask too if the first one is late, or null
@@ -104,18 +110,14 @@ final class MemberChoice {
         return Optional.of(new Choice(chosen.member, hedge));
     }
 
-    /** Returns the member that every coordinator chooses for a key while all members are ready. */
-    static MemberImage owner(List<MemberImage> members, long key) {
-        return members.stream()
-                .min(Comparator.comparingLong(member -> rank(member, key)))
-                .orElseThrow();
-    }
-
     private static Candidate home(List<Candidate> ready, Read read) {
         Candidate home = ready.getFirst();
         for (Candidate each : ready) {
             if (each.member.uri().equals(read.previous())) return each;
             if (each.local && read.affinity() == Affinity.NONE) home = each;
+        }
+        for (Candidate each : ready) {
+            if (each.member.equals(read.primary())) return each;
         }
         return home;
     }
@@ -123,6 +125,7 @@ final class MemberChoice {
     private static boolean isDrawn(Candidate home, Read read) {
         return read.affinity() == Affinity.NONE
                 && !home.local
+                && !home.member.equals(read.primary())
                 && !home.member.uri().equals(read.previous());
     }
 
@@ -131,7 +134,7 @@ final class MemberChoice {
         boolean hasAffinity =
                 read.affinity() != Affinity.NONE || home.member.uri().equals(read.previous());
         return home.calls
-                > 2 * other.calls + (hasAffinity ? AFFINITY_MARGIN_CALLS : LOCAL_MARGIN_CALLS);
+                > 2 * other.calls + (hasAffinity ? AFFINITY_MARGIN_CALLS : EXACT_MARGIN_CALLS);
     }
 
     /**

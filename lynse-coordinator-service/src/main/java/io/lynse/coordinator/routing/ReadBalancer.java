@@ -53,6 +53,7 @@ final class ReadBalancer {
     /** The members that one read from one group uses. */
     final class Route {
         private final ShardGroupId group;
+        private final MemberImage primary;
         private final List<MemberImage> members;
         private final ReadKind kind;
         private final ReadContext context;
@@ -65,6 +66,7 @@ final class ReadBalancer {
                 ReadKind kind,
                 ReadContext context) {
             this.group = image.id();
+            this.primary = image.primary();
             this.members = members;
             this.kind = kind;
             this.context = context;
@@ -74,7 +76,7 @@ final class ReadBalancer {
             long now = nanos.getAsLong();
             choice =
                     MemberChoice.choose(candidates(image, now), read(now))
-                            .orElseGet(() -> new Choice(image.primary(), null));
+                            .orElseGet(() -> new Choice(primary, null));
         }
 
         private List<Candidate> candidates(ShardGroupImage image, long now) {
@@ -102,14 +104,17 @@ final class ReadBalancer {
                 return new MemberChoice.Read(
                         Affinity.NONE,
                         ThreadLocalRandom.current().nextLong(),
-                        last == null ? null : last.member());
+                        last == null ? null : last.member(),
+                        kind.workload() == Workload.SEARCH ? primary : null);
             }
             if (last != null && Objects.equals(last.searchKey(), search.key()))
-                return new MemberChoice.Read(Affinity.REQUIRED, search.key(), last.member());
+                return new MemberChoice.Read(
+                        Affinity.REQUIRED, search.key(), last.member(), primary);
             return new MemberChoice.Read(
                     context.isLaterPage() ? Affinity.REQUIRED : Affinity.PREFERRED,
                     search.key(),
-                    moved.find(group, search, now));
+                    moved.find(group, search, now),
+                    primary);
         }
 
         private MemberLoad load(MemberImage member) {
@@ -158,7 +163,7 @@ final class ReadBalancer {
             }
             context.recordRead(group, new LastRead(member.uri(), search.key()));
             long now = nanos.getAsLong();
-            if (member.equals(MemberChoice.owner(members, search.key()))) {
+            if (member.equals(primary)) {
                 moved.remove(group, search);
             } else if (context.isLaterPage()
                     || !member.uri().equals(moved.find(group, search, now))) {

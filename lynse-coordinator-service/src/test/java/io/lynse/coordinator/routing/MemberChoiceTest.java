@@ -13,6 +13,7 @@ import io.lynse.model.cluster.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import java.util.ArrayList;
@@ -70,11 +71,33 @@ class MemberChoiceTest {
     @Test
     void withoutAReadyMemberThereIsNoChoice() {
         var members = members("unready", "unready", "unready");
-        assertThat(MemberChoice.choose(members, new Read(Affinity.NONE, 1, null))).isEmpty();
+        assertThat(MemberChoice.choose(members, new Read(Affinity.NONE, 1, null, null))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PREFERRED, calls=8, true",
+        "PREFERRED, calls=9, false",
+        "PREFERRED, unready, false",
+        "PREFERRED, millis=50, false",
+        "REQUIRED, calls=90, true",
+        "NONE, calls=1, true",
+        "NONE, calls=2, false"
+    })
+    void aSearchStaysOnThePrimaryWhileItHasCapacity(
+            Affinity affinity, String primary, boolean stays) {
+        for (long key = 0; key < KEYS; key++) {
+            Choice choice =
+                    choose(
+                            members("local", primary, ""),
+                            new Read(affinity, key, null, member("b")));
+
+            assertThat(choice.first().equals(member("b"))).isEqualTo(stays);
+        }
     }
 
     @Test
-    void approximateSearchesSpreadEvenly() {
+    void approximateSearchesSpreadEvenlyWithoutAPrimary() {
         assertThat(shares(members("local", "", ""), Affinity.PREFERRED).values())
                 .hasSize(3)
                 .allSatisfy(share -> assertThat(share).isBetween(75L, 125L));
@@ -85,11 +108,9 @@ class MemberChoiceTest {
         List<Candidate> one = members("local calls=3", "", "calls=7");
         List<Candidate> other = members("millis=500", "local calls=90", "failing").reversed();
         for (long key = 0; key < KEYS; key++) {
-            Choice laterPage = choose(other, new Read(Affinity.REQUIRED, key, null));
-            assertThat(choose(one, new Read(Affinity.PREFERRED, key, null)).first())
-                    .isEqualTo(laterPage.first())
-                    .isEqualTo(
-                            MemberChoice.owner(one.stream().map(Candidate::member).toList(), key));
+            Choice laterPage = choose(other, new Read(Affinity.REQUIRED, key, null, null));
+            assertThat(choose(one, new Read(Affinity.PREFERRED, key, null, null)).first())
+                    .isEqualTo(laterPage.first());
             assertThat(laterPage.hedge()).isNull();
         }
     }
@@ -103,7 +124,7 @@ class MemberChoiceTest {
     @Test
     void losingAMemberMovesOnlyItsOwnSearches() {
         for (long key = 0; key < KEYS; key++) {
-            var read = new Read(Affinity.REQUIRED, key, null);
+            var read = new Read(Affinity.REQUIRED, key, null, null);
             MemberImage before = choose(members("", "", ""), read).first();
             MemberImage after = choose(members("", "unready", ""), read).first();
             assertThat(after.equals(before)).isEqualTo(!before.equals(member("b")));
@@ -112,7 +133,7 @@ class MemberChoiceTest {
 
     @Test
     void theStepsOfARequestStayOnOneMember() {
-        var read = new Read(Affinity.NONE, 1, member("c").uri());
+        var read = new Read(Affinity.NONE, 1, member("c").uri(), null);
         assertThat(choose(members("local", "", "calls=5"), read).first()).isEqualTo(member("c"));
     }
 
@@ -120,14 +141,14 @@ class MemberChoiceTest {
     void aHedgeGoesToAnotherFastMember() {
         for (long key = 0; key < KEYS; key++) {
             Choice choice =
-                    choose(members("", "millis=50", ""), new Read(Affinity.NONE, key, null));
+                    choose(members("", "millis=50", ""), new Read(Affinity.NONE, key, null, null));
             assertThat(choice.hedge()).isIn(member("a"), member("c")).isNotEqualTo(choice.first());
         }
     }
 
     private static Map<String, Long> shares(List<Candidate> members, Affinity affinity) {
         return LongStream.range(0, KEYS)
-                .mapToObj(key -> choose(members, new Read(affinity, key, null)).first())
+                .mapToObj(key -> choose(members, new Read(affinity, key, null, null)).first())
                 .collect(
                         Collectors.groupingBy(
                                 member -> String.valueOf(member.nodeId()), Collectors.counting()));

@@ -49,23 +49,31 @@ class ReadBalancerTest {
     private long now;
 
     @Test
-    void aSlowMemberServesUnderOnePercentAndReturnsWhenItRecovers() {
-        searchEach(100);
-        latencyMillis.put(B, 100L);
-        assertThat(searchEach(3_000)).filteredOn(B::equals).hasSizeBetween(1, 10);
+    void aSlowPrimaryServesUnderOnePercentAndReturnsWhenItRecovers() {
+        measureReplicas();
+        latencyMillis.put(A, 100L);
+        assertThat(searchEach(3_000)).filteredOn(A::equals).hasSizeBetween(1, 10);
         latencyMillis.clear();
         assertThat(IntStream.range(3_000, 6_000).mapToObj(i -> read(search(i), context())))
-                .filteredOn(B::equals)
+                .filteredOn(A::equals)
                 .hasSizeGreaterThan(500);
     }
 
     @Test
+    void searchesNeedNoReplica() {
+        assertThat(searchEach(100)).containsOnly(A);
+        assertThat(IntStream.range(0, 100).mapToObj(_ -> read(ReadKind.search(10), context())))
+                .containsOnly(A);
+    }
+
+    @Test
     void oneExpensiveSearchDoesNotMoveOtherSearches() {
+        measureReplicas();
         List<MemberImage> before = searchEach(100);
         latencyMillis.put(before.getFirst(), 500L);
         read(search(0), context());
         latencyMillis.clear();
-        assertThat(searchEach(100)).isEqualTo(before).containsOnly(A, B, C);
+        assertThat(searchEach(100)).isEqualTo(before).containsOnly(A);
     }
 
     @Test
@@ -85,7 +93,7 @@ class ReadBalancerTest {
 
     @Test
     void aRequestStaysOnTheMemberOfItsSearch() {
-        searchEach(100);
+        measureReplicas();
         ReadContext request = context();
         MemberImage first = read(search(7), request);
         latencyMillis.put(first, 100L);
@@ -125,6 +133,13 @@ class ReadBalancerTest {
         assertThat(balancer.route(GROUP, search(1), ReadContext.defaults())).isNull();
         assertThat(balancer.route(GROUP, search(1), new ReadContext(Consistency.STRONG, From.ANY)))
                 .isNull();
+    }
+
+    /** Sends searches to the replicas, as hedges and overload do. */
+    private void measureReplicas() {
+        coldIndexes.add(A);
+        for (int i = 1; i <= 100; i++) read(search(-i), context());
+        coldIndexes.clear();
     }
 
     private List<MemberImage> searchEach(int vectors) {

@@ -122,8 +122,6 @@ class ReplicaReadsIT {
                         + POINTS
                         + ", \"vector\": [1, 2], \"threshold\": 9}",
                 "false | POST | /head | {" + POINTS + "}",
-                "true  | POST | /collections/points/points/query | {\"query\": [1, 2], \"params\":"
-                        + " {\"exact\": true}}",
                 "true  | POST | /collections/points/points/scroll | {}",
                 "false | POST | /api/v1/query | {\"q\": \"from main\"}",
                 "false | POST | /api/v1/query/stream | {\"q\": \"from main\"}",
@@ -142,6 +140,23 @@ class ReplicaReadsIT {
         ApiResponse refused = send(api, method, path + "?read_from=nearest", body);
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.text()).contains("read_from");
+    }
+
+    @Test
+    void anExactSearchGoesToThePrimary() {
+        String path = "/collections/points/points/query";
+        var search = Map.of("query", List.of(1, 2), "params", Map.of("exact", true));
+
+        eventually()
+                .until(
+                        () ->
+                                replicaReads(
+                                                replica,
+                                                () ->
+                                                        qdrant(replica)
+                                                                .post(path, search)
+                                                                .orFail(path))
+                                        == 0);
     }
 
     @Test
@@ -252,7 +267,7 @@ class ReplicaReadsIT {
             assertThat(replicaReads(replica, () -> replica.api().call(fromPrimary, page1)))
                     .isZero();
         }
-        assertThat(servedByReplica).containsExactlyInAnyOrder(0L, 1L);
+        assertThat(servedByReplica).containsOnly(0L);
     }
 
     private void writePoint() throws IOException {
