@@ -54,6 +54,16 @@ public record CollectionDefinition(
         }
     }
 
+    public CollectionDefinition withShards(int shards) {
+        return new CollectionDefinition(
+                new CollectionSpec(
+                        spec.dimension(), spec.elementType(), spec.description(), shards),
+                indexMode,
+                parameters,
+                vectorFields,
+                properties);
+    }
+
     private static LynseException invalid(String reason) {
         return new LynseException(LynseError.invalid("vector_fields", reason));
     }

@@ -3,6 +3,7 @@ package io.lynse.coordinator.collection;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.reshard.WidthPolicy;
 import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.IndexProgress;
@@ -200,8 +201,8 @@ public final class CollectionService {
         gate.requireEverywhere(
                 VectorField.formatLevel(definition.vectorFields()),
                 deadline.atMost(PROPOSAL_TIMEOUT));
-        LeaderCommands.Result result =
-                propose(new Command.DefineCollection(name, definition), deadline);
+        CollectionDefinition sized = WidthPolicy.withInitialShards(definition, authority.image());
+        LeaderCommands.Result result = propose(new Command.DefineCollection(name, sized), deadline);
         CollectionImage declared =
                 ((MetadataRecord.CollectionDeclared) result.records().getFirst()).collection();
         applyCommitted(

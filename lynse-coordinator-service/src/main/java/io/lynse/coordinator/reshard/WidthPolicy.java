@@ -3,6 +3,7 @@ package io.lynse.coordinator.reshard;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.CollectionDefinition;
 import io.lynse.model.cluster.HostRole;
 
 import java.util.OptionalInt;
@@ -12,7 +13,7 @@ import java.util.OptionalInt;
  * exact scans among more nodes. They also add a call to every search, and a resharding copies every
  * row, so small collections and small gains get no suggestion.
  */
-final class WidthPolicy {
+public final class WidthPolicy {
     /** A shard is large from this many rows, or from this many bytes of main vectors. */
     private static final long LARGE_SHARD_ROWS = 500_000;
 
@@ -24,6 +25,21 @@ final class WidthPolicy {
     private static final double GAIN_MIN = 1.25;
 
     private WidthPolicy() {}
+
+    /**
+     * Gives a new collection with a graph one shard, if it names no number and every node stores
+     * every row. A graph search costs almost the same on a third of the rows, so each further shard
+     * would repeat the work. Scans divide among shards, so other collections keep the default.
+     */
+    public static CollectionDefinition withInitialShards(
+            CollectionDefinition definition, ClusterImage image) {
+        return definition.spec().shards() == 0
+                        && definition.indexMode().approximate()
+                        && image.topology() != null
+                        && usefulShardsMax(image) == 1
+                ? definition.withShards(1)
+                : definition;
+    }
 
     /** Returns the largest number of shards that puts a collection on additional nodes. */
     static int usefulShardsMax(ClusterImage image) {

@@ -3,10 +3,18 @@ package io.lynse.coordinator.reshard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.CollectionImage;
+import io.lynse.model.CollectionDefinition;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.ElementType;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
 
 class WidthPolicyTest {
     @ParameterizedTest(name = "{0}")
@@ -42,6 +50,26 @@ class WidthPolicyTest {
     @CsvSource({"1, 1", "3, 1", "4, 4", "9, 9", "20, 12"})
     void moreShardsAddCapacityOnlyWithMoreNodesThanReplicas(int nodes, int expected) {
         assertThat(WidthPolicy.usefulShardsMax(ReshardImages.equalNodes(nodes, 12).image()))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, HNSW-IP, 0, 1", "3, HNSW-IP, 2, 2", "3, FLAT-IP, 0, 0", "4, HNSW-IP, 0, 0"})
+    void aGraphStartsWithOneShardIfEveryNodeStoresEveryRow(
+            int nodes, String mode, int requested, int expected) {
+        var definition =
+                new CollectionDefinition(
+                        new CollectionSpec(8, ElementType.FLOAT32, null, requested),
+                        IndexMode.parse(mode).orElseThrow(),
+                        IndexParameters.NONE,
+                        List.of(),
+                        Map.of());
+
+        assertThat(
+                        WidthPolicy.withInitialShards(
+                                        definition, ReshardImages.equalNodes(nodes, 12).image())
+                                .spec()
+                                .shards())
                 .isEqualTo(expected);
     }
 
