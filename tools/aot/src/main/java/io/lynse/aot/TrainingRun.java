@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * temporary data, and receives a {@link TrainingWorkload} while its JVM records the loaded classes.
  *
  * <p>The shard service and the coordinator train each other: the shard service's JVM runs a
- * standalone node and the two members of the coordinator's shard group. An equal node forms a
- * cluster of one.
+ * standalone node and the two members of the coordinator's shard group. The JVM of the equal node
+ * runs a cluster of two, and a single node.
  */
 public final class TrainingRun {
 
@@ -84,7 +84,7 @@ public final class TrainingRun {
         if (shard == null) {
             if (coordinator == null) return;
             // Without shard nodes, the coordinator exits when its search for the cluster ends.
-            Process alone = startCoordinator(coordinator, freePort(), members, 1);
+            Process alone = startCoordinator(coordinator, freePort(), freePort(), members, 1);
             alone.waitFor();
             coordinator.createCache(alone);
             return;
@@ -104,43 +104,65 @@ public final class TrainingRun {
             return;
         }
         int port = freePort();
-        Process front = startCoordinator(coordinator, port, members, 300);
+        int qdrant = freePort();
+        Process front = startCoordinator(coordinator, port, qdrant, members, 300);
         var workload = new TrainingWorkload(port, null, () -> front.isAlive() && nodes.isAlive());
         inParallel(trainStandalone, () -> workload.run("cluster"));
+        new QdrantWorkload(qdrant, null, front::isAlive).run();
         workload.trySwitchover("sg0");
         inParallel(() -> coordinator.createCache(front), () -> shard.createCache(nodes));
     }
 
     private void trainEqualNode(TrainedService node) throws IOException, InterruptedException {
-        int port = freePort();
+        int seed = freePort();
+        int single = freePort();
+        int qdrant = freePort();
         Files.writeString(
-                node.file("config.yaml"),
-                """
-                listen: 127.0.0.1:%d
-                data_dir: data
-                cluster:
-                  node_id: training
-                  roles: [meta, ingest, query]
-                  grpc_port: %2$d
-                  seeds: ["127.0.0.1:%2$d"]
-                  groups: 2
-                """
-                        .formatted(port, GrpcPort.of(port)));
+                node.file("a.yaml"),
+                clusterNode("a", seed, seed)
+                        + "qdrant: {http_port: %d, grpc_port: %d}"
+                                .formatted(qdrant, GrpcPort.of(qdrant)));
+        Files.writeString(node.file("b.yaml"), clusterNode("b", freePort(), seed));
+        Files.writeString(
+                node.file("single.yaml"), "data_dir: single\nlisten: 127.0.0.1:" + single);
         // A server starts this run by itself, so the port must not be open to the machine's other
         // users.
         String key = UUID.randomUUID().toString();
         Process process =
                 node.record(
-                        "io.lynse.node.app.ServerMain",
-                        List.of("--config", "config.yaml"),
+                        "io.lynse.node.app.TrainingServers",
+                        List.of("a.yaml", "b.yaml", "single.yaml"),
                         Map.of("LYNSE_API_KEY", key));
-        new TrainingWorkload(port, key, process::isAlive).run("cluster");
+        var cluster = new TrainingWorkload(seed, key, process::isAlive);
+        new TrainingWorkload(single, key, process::isAlive).run("standalone");
+        cluster.awaitReplica();
+        cluster.run("cluster");
+        new QdrantWorkload(qdrant, key, process::isAlive).run();
         node.createCache(process);
+    }
+
+    private static String clusterNode(String id, int port, int seedPort) {
+        return """
+        listen: 127.0.0.1:%2$d
+        data_dir: %1$s
+        cluster:
+          node_id: %1$s
+          roles: [meta, ingest, query]
+          grpc_port: %3$d
+          seeds: ["127.0.0.1:%4$d"]
+          groups: 2
+          replication_factor: 2
+        """
+                .formatted(id, port, GrpcPort.of(port), GrpcPort.of(seedPort));
     }
 
     /** Starts a coordinator of one shard group, whose first member owns the metadata. */
     private static Process startCoordinator(
-            TrainedService coordinator, int port, List<Integer> members, int waitSeconds)
+            TrainedService coordinator,
+            int port,
+            int qdrantPort,
+            List<Integer> members,
+            int waitSeconds)
             throws IOException {
         List<String> uris = members.stream().map(member -> '"' + uri(member) + '"').toList();
         Files.writeString(
@@ -155,6 +177,8 @@ public final class TrainingRun {
                         "--role=coordinator",
                         "--host=127.0.0.1",
                         "--port=" + port,
+                        "--qdrant-http-port=" + qdrantPort,
+                        "--qdrant-grpc-port=" + GrpcPort.of(qdrantPort),
                         "--cluster-config=cluster.json",
                         "--cluster-state=state.json",
                         "--metadata-wait-secs=" + waitSeconds),

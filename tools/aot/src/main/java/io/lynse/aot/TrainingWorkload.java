@@ -1,25 +1,18 @@
 package io.lynse.aot;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.lynse.aot.TrainingClient.JSON;
 
-import io.lynse.model.Deadline;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
 
@@ -29,10 +22,6 @@ import java.util.function.BooleanSupplier;
  */
 final class TrainingWorkload {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
-    private static final Set<Integer> TEMPORARY = Set.of(429, 503, 504);
-    private static final String JSON = "application/json";
     private static final String BINARY = "application/octet-stream";
 
     private static final int ROWS = 100;
@@ -40,9 +29,7 @@ final class TrainingWorkload {
     private static final int LOG_LINES = 200;
     private static final int ROW_BYTES_MAX = 256;
 
-    private final int port;
-    private final @Nullable String apiKey;
-    private final BooleanSupplier isAlive;
+    private final TrainingClient client;
     private final Random random = new Random(1);
 
     /**
@@ -51,9 +38,7 @@ final class TrainingWorkload {
      * @param isAlive whether the processes of the service are still running
      */
     TrainingWorkload(int port, @Nullable String apiKey, BooleanSupplier isAlive) {
-        this.port = port;
-        this.apiKey = apiKey;
-        this.isAlive = isAlive;
+        client = new TrainingClient(port, apiKey, isAlive);
     }
 
     private record Target(String database, String name) {
@@ -70,7 +55,7 @@ final class TrainingWorkload {
 
     /** Waits until the service is ready, and sends all kinds of requests to a new database. */
     void run(String database) throws IOException, InterruptedException {
-        send("/readyz", JSON, null);
+        client.get("/readyz");
         post(
                 "/create_database",
                 "{\"database_name\":\"" + database + "\",\"drop_if_exists\":true}");
@@ -90,16 +75,24 @@ final class TrainingWorkload {
         ingestLogs(database);
         queryLogs();
         for (String path : new String[] {"/metrics", "/health", "/list_databases"}) {
-            send(path, JSON, null);
+            client.get(path);
         }
         post("/drop_database", "{\"database_name\":\"" + database + "\"}");
+    }
+
+    /** Waits until a replica is in sync, so that the following writes are replicated. */
+    void awaitReplica() throws IOException, InterruptedException {
+        client.awaitText("/cluster_info", "\"active\"");
     }
 
     /** Requests a switchover. On a busy machine it can fail, which only leaves less code cached. */
     void trySwitchover(String group) throws IOException {
         var _ =
-                exchange(
-                        "/cluster/switchover", JSON, UTF_8.encode("{\"group\":\"" + group + "\"}"));
+                client.exchange(
+                        "POST",
+                        "/cluster/switchover",
+                        JSON,
+                        UTF_8.encode("{\"group\":\"" + group + "\"}"));
     }
 
     private void writeBinary(String route, Target target, boolean half)
@@ -113,7 +106,8 @@ final class TrainingWorkload {
             String text = (id % 50 == 0 ? "résumé " : "text ").repeat(1 + id % 20);
             putString(putString(body, "text").put((byte) 6), text);
         }
-        send(
+        client.send(
+                "POST",
                 route
                         + target.query(half)
                         + "&return_ids=false&ids_encoding=range&ids_start=0&n_vectors="
@@ -135,7 +129,7 @@ final class TrainingWorkload {
     }
 
     private void search(Target target) throws IOException, InterruptedException {
-        send("/search_binary" + target.query(true), BINARY, vectors(1, true).flip());
+        client.send("POST", "/search_binary" + target.query(true), BINARY, vectors(1, true).flip());
         String vector = "\"vector\":" + jsonVector();
         post("/search", target.json(vector));
         post("/search", target.json(vector + ",\"where\":\"size > 50\",\"return_fields\":true"));
@@ -157,7 +151,7 @@ final class TrainingWorkload {
                             200 + i % 5,
                             requestId(i)));
         }
-        send("/api/v1/ingest/raw", "text/plain", UTF_8.encode(lines.toString()));
+        client.send("POST", "/api/v1/ingest/raw", "text/plain", UTF_8.encode(lines.toString()));
     }
 
     private static String requestId(int line) {
@@ -204,49 +198,6 @@ final class TrainingWorkload {
     }
 
     private void post(String path, String json) throws IOException, InterruptedException {
-        send(path, JSON, UTF_8.encode(json));
-    }
-
-    /** Sends a request until it succeeds, fails permanently or times out. No body means GET. */
-    private void send(String path, String type, @Nullable ByteBuffer body)
-            throws IOException, InterruptedException {
-        Deadline deadline = Deadline.after(TIMEOUT);
-        while (true) {
-            Response response = exchange(path, type, body);
-            if (response.status() == 200) return;
-            if (!isAlive.getAsBoolean()) {
-                throw new IOException("a service exited before the response to " + path);
-            }
-            if (!TEMPORARY.contains(response.status()) || deadline.passed()) {
-                throw new IOException(
-                        path + " returned status " + response.status() + ": " + response.text());
-            }
-            Thread.sleep(RETRY_INTERVAL);
-        }
-    }
-
-    private record Response(int status, String text) {}
-
-    private Response exchange(String path, String type, @Nullable ByteBuffer body)
-            throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + port + path);
-        var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-        connection.setReadTimeout((int) TIMEOUT.toMillis());
-        connection.setRequestProperty("Accept", "*/*");
-        if (apiKey != null) connection.setRequestProperty("Authorization", "Bearer " + apiKey);
-        try {
-            if (body != null) {
-                connection.setDoOutput(true);
-                connection.setRequestProperty("Content-Type", type);
-                connection.getOutputStream().write(body.array(), body.arrayOffset(), body.limit());
-            }
-            int status = connection.getResponseCode();
-            try (InputStream in =
-                    status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-                return new Response(status, in == null ? "" : new String(in.readAllBytes(), UTF_8));
-            }
-        } catch (ConnectException notListening) {
-            return new Response(503, String.valueOf(notListening.getMessage()));
-        }
+        client.send("POST", path, JSON, UTF_8.encode(json));
     }
 }
