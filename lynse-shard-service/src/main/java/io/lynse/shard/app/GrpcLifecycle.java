@@ -24,13 +24,17 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Starts the gRPC listener after the web server, because the gRPC port is derived from the HTTP
  * port, and stops it while the web server drains. Calls that are bridged through the HTTP port have
  * the same lifetime.
+ *
+ * <p>A restarted member of a shard group listens earlier. Its group lacks a copy until the member
+ * has rejoined, and replication does not need the HTTP API.
  */
-final class GrpcLifecycle implements SmartLifecycle {
+final class GrpcLifecycle implements SmartLifecycle, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcLifecycle.class);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
@@ -42,6 +46,7 @@ final class GrpcLifecycle implements SmartLifecycle {
     private final GrpcSettings settings;
     private final Credentials credentials;
     private final WebServerApplicationContext web;
+    private final AtomicBoolean stopped = new AtomicBoolean();
     private volatile boolean running;
     private volatile @Nullable GrpcServer server;
 
@@ -62,9 +67,17 @@ final class GrpcLifecycle implements SmartLifecycle {
         this.web = web;
     }
 
+    /** Starts the listener if this node belongs to a group, and its ports are known already. */
+    void rejoin() {
+        int httpPort = web.getEnvironment().getProperty("server.port", Integer.class, 0);
+        if (httpPort > 0 && member.membership().state().persistent().assignment() != null)
+            serve(httpPort);
+    }
+
     @Override
     public void start() {
-        serve();
+        var http = Objects.requireNonNull(web.getWebServer(), "the web server starts first");
+        if (server == null) serve(http.getPort());
         running = true;
     }
 
@@ -78,9 +91,8 @@ final class GrpcLifecycle implements SmartLifecycle {
         return started == null ? 0 : started.staleCalls();
     }
 
-    private void serve() {
-        var http = Objects.requireNonNull(web.getWebServer(), "the web server starts first");
-        int port = settings.port() >= 0 ? settings.port() : GrpcPort.of(http.getPort());
+    private void serve(int httpPort) {
+        int port = settings.port() >= 0 ? settings.port() : GrpcPort.of(httpPort);
         String host = web.getEnvironment().getProperty("server.address", "127.0.0.1");
         try {
             GrpcServer started =
@@ -134,7 +146,13 @@ final class GrpcLifecycle implements SmartLifecycle {
     public void stop() {
         running = false;
         GrpcServer started = server;
-        if (started != null) started.stop(SHUTDOWN_TIMEOUT);
+        if (started != null && !stopped.getAndSet(true)) started.stop(SHUTDOWN_TIMEOUT);
+    }
+
+    /** Stops an early listener if the start has failed, because Spring then skips {@link #stop}. */
+    @Override
+    public void close() {
+        stop();
     }
 
     @Override

@@ -57,8 +57,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AbstractDependsOnBeanFactoryPostProcessor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.boot.web.server.servlet.ServletWebServerFactory;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -289,7 +292,14 @@ public class ShardNode {
                 member.uploader()::uploadAfterCheckpoint);
     }
 
+    /** Lets a member rejoin its group before the web server and the routes are created. */
     @Bean
+    static BeanFactoryPostProcessor grpcBeforeHttp() {
+        return new AbstractDependsOnBeanFactoryPostProcessor(
+                ServletWebServerFactory.class, "grpc") {};
+    }
+
+    @Bean(initMethod = "rejoin")
     GrpcLifecycle grpc(
             MemberRuntime member,
             MemberResources resources,
