@@ -210,6 +210,8 @@ class CodeIndexIT {
         engine.add(id, Ids.range(ROWS, 3_000), generate(3_000, this::clustered));
         engine.engine().checkpoint();
         await().until(() -> engine.engine().indexState(id).linked() == ROWS + 3_000);
+        assertThat(engine.engine().indexProgress(id))
+                .isEqualTo(new IndexState(Phase.READY, ROWS + 3_000, ROWS + 3_000, null));
 
         assertThat(engine.engine().indexBytes()).isPositive();
         engine.setIndex(id, "FLAT-L2", false);

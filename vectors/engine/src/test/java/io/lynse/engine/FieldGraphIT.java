@@ -168,6 +168,8 @@ class FieldGraphIT {
 
         engine.reopen();
         await().until(() -> engine.engine().indexState(id).linked() == 2_100);
+        assertThat(engine.engine().indexProgress(id).phase()).isEqualTo(IndexState.Phase.READY);
+        assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
         assertThat(recall(this::gaussian, TOP)).isLessThan(0.9);
 
         apply(
