@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -37,10 +37,11 @@ public final class PeriodicTask implements AutoCloseable {
     private final Supplier<Duration> pause;
     private final boolean fixedRate;
     private final Runnable work;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Set<String> runningSubtasks = ConcurrentHashMap.newKeySet();
     private final Map<String, Throwable> latestErrors = new ConcurrentHashMap<>();
     private volatile @Nullable Thread thread;
+    private volatile boolean closed;
 
     private PeriodicTask(String name, Supplier<Duration> pause, boolean fixedRate, Runnable work) {
         this.name = name;
@@ -100,10 +101,22 @@ public final class PeriodicTask implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name(name).start(() -> repeat(delay));
     }
 
+    /** Ends the current pause. During a run, ends the next pause. Never blocks. */
+    public void wake() {
+        if (wakeUps.availablePermits() == 0) wakeUps.release();
+    }
+
+    /** Returns false if the task is closed. */
+    private boolean awaitNextRun(Duration delay) throws InterruptedException {
+        var _ = wakeUps.tryAcquire(TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+        wakeUps.drainPermits();
+        return !closed;
+    }
+
     private void repeat(Duration firstDelay) {
         Duration delay = firstDelay;
         try {
-            while (!closed.await(TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS)) {
+            while (awaitNextRun(delay)) {
                 long startNanos = System.nanoTime();
                 run(OWN_WORK, work);
                 delay = pause.get().minusNanos(fixedRate ? System.nanoTime() - startNanos : 0);
@@ -170,13 +183,14 @@ public final class PeriodicTask implements AutoCloseable {
 
     /** Returns whether the task is closed. Long work should check this between its steps. */
     public boolean isClosed() {
-        return closed.getCount() == 0;
+        return closed;
     }
 
     /** Prevents further runs. Does not wait for the current one. */
     @Override
     public synchronized void close() {
-        closed.countDown();
+        closed = true;
+        wake();
         STARTED.remove(this);
     }
 

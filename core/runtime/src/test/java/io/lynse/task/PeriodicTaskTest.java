@@ -53,6 +53,26 @@ class PeriodicTaskTest {
     }
 
     @Test
+    void aWakeUpEndsAPauseAndIsNotLostDuringARun() {
+        var release = new Semaphore(0);
+        Runnable work =
+                () -> {
+                    release.acquireUninterruptibly();
+                    runs.incrementAndGet();
+                };
+        try (var task = new PeriodicTask(NAME, Duration.ofDays(1), work)) {
+            task.start();
+            task.wake();
+            waitUntil(release::hasQueuedThreads);
+
+            task.wake();
+            release.release(2);
+
+            waitUntil(() -> runs.get() == 2);
+        }
+    }
+
+    @Test
     void aClosedTaskReportsNothing() {
         var task = new PeriodicTask(NAME, Duration.ofDays(1), this::failWhileBroken);
         task.startNow();

@@ -22,14 +22,19 @@ import java.util.function.Function;
 public final class QueryRegistry implements AutoCloseable {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+    private static final Duration IDLE_PAUSE = Duration.ofDays(1);
+
+    /** With fewer, each of a series of short queries would wake the monitor. */
+    private static final int EMPTY_CHECKS_BEFORE_IDLE = 2;
 
     private static final LynseError CANCELLED =
             new LynseError.DeadlineExceeded("An operator cancelled the query.");
 
     private final Set<RunningQuery> running = ConcurrentHashMap.newKeySet();
     private final Map<String, AtomicInteger> countsByKey = new ConcurrentHashMap<>();
+    private final AtomicInteger emptyChecks = new AtomicInteger();
     private final PeriodicTask monitor =
-            new PeriodicTask("lynse-query-monitor", CHECK_INTERVAL, this::cancelAbandoned);
+            new PeriodicTask("lynse-query-monitor", this::nextPause, this::cancelAbandoned);
 
     public void start() {
         monitor.start();
@@ -58,6 +63,7 @@ public final class QueryRegistry implements AutoCloseable {
                             count.decrementAndGet();
                         });
         running.add(query);
+        if (emptyChecks.getAndSet(0) >= EMPTY_CHECKS_BEFORE_IDLE) monitor.wake();
         return query;
     }
 
@@ -94,6 +100,12 @@ public final class QueryRegistry implements AutoCloseable {
             return true;
         }
         return false;
+    }
+
+    private Duration nextPause() {
+        boolean idle =
+                running.isEmpty() && emptyChecks.incrementAndGet() >= EMPTY_CHECKS_BEFORE_IDLE;
+        return idle ? IDLE_PAUSE : CHECK_INTERVAL;
     }
 
     /** Short queries are skipped, because each check is a system call. */

@@ -41,7 +41,7 @@ public final class QueryWarmUp implements AutoCloseable {
                     "level=error | timechart span=1m count",
                     "* | stats avg(duration), p95(duration) by path");
 
-    private static final long POLL_MILLIS = 200;
+    private static final long POLL_MILLIS = 1_000;
     private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
     private static final long COORDINATOR_BYTES_MAX = 4 << 20;
     private static final int ROWS_MAX = 1_000;
