@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An open, intact replica: its log, its dataset, and the background work between them. Thread-safe.
@@ -64,6 +65,8 @@ public final class Store implements AutoCloseable {
     private final DatasetFormat format;
     private final DiskGuard disk;
     private final TaskGroup diskChecks;
+    private final TaskGroup diskRecovery;
+    private final AtomicBoolean recovering = new AtomicBoolean();
     private final WritePipeline pipeline;
     private final ChecksumWorker checksumWorker;
     private final CommitTracker commitTracker;
@@ -105,6 +108,7 @@ public final class Store implements AutoCloseable {
                         resources.newCheckpointTasks());
         snapshots = new SnapshotSource(directory, checkpoints, files, wal);
         diskChecks = resources.newDiskCheckTasks();
+        diskRecovery = resources.newCheckpointTasks();
         disk =
                 new DiskGuard(
                         settings.space(),
@@ -112,7 +116,7 @@ public final class Store implements AutoCloseable {
                         resources.diskBudget(),
                         checkpoints::freeDiskSpace,
                         this::onSpaceAvailable,
-                        diskChecks::schedule);
+                        diskChecks::repeat);
         checkpoints.pauseWhile(disk::isExhausted);
         checkpoints.ignoreFollowersWhile(() -> disk.level() != DiskLevel.OK);
         var budget = new QueueBudget(settings.queueBytesMax());
@@ -277,6 +281,7 @@ public final class Store implements AutoCloseable {
         checksumWorker.close();
         disk.close();
         diskChecks.close();
+        diskRecovery.close();
         checkpoints.close();
         wal.stopWaitingForDiskSpace();
         pipeline.close();
@@ -316,9 +321,17 @@ public final class Store implements AutoCloseable {
      * the entries they lack.
      */
     private void onSpaceAvailable() {
-        if (dataset.failedOnFullDisk()) {
-            checkpoints.runUnpinned(() -> applyThread.runBetweenEntries(this::reopenAfterDiskFull));
-        }
+        if (!dataset.failedOnFullDisk() || !recovering.compareAndSet(false, true)) return;
+        // This can wait for a checkpoint, which must not delay the disk checks of other stores.
+        diskRecovery.execute(
+                () -> {
+                    try {
+                        checkpoints.runUnpinned(
+                                () -> applyThread.runBetweenEntries(this::reopenAfterDiskFull));
+                    } finally {
+                        recovering.set(false);
+                    }
+                });
     }
 
     private void reopenAfterDiskFull() {

@@ -72,7 +72,7 @@ final class TestStreams implements AutoCloseable {
     final StreamResources resources;
     RetentionLimits retention = RetentionLimits.DEFAULT;
     Duration checkpointInterval = Duration.ofDays(1);
-    private final StorageResources storage = new StorageResources(0);
+    private final StorageResources storage = new StorageResources(0, Duration.ofDays(1));
     private final Path directory;
     private @Nullable LocalReplica replica;
 

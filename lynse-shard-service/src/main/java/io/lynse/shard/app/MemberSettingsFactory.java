@@ -67,6 +67,7 @@ public record MemberSettingsFactory(ShardSettings shard) {
                         .warmUp(shard.warmUp())
                         .quantization(quantization())
                         .indexMemory(indexMemory())
+                        .scrubInterval(shard.scrubInterval())
                         .retention(retention());
         if (shard.scrubMbPerSec() != null)
             engine.scrubBytesPerSecond(shard.scrubMbPerSec() * BYTES_PER_MB);

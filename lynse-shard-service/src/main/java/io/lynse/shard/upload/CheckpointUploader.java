@@ -97,7 +97,10 @@ public final class CheckpointUploader implements AutoCloseable {
         var uploader =
                 new CheckpointUploader(
                         resources, new UploadSource(storage, membership, member), pendingBlocks);
-        if (uploader.store != null) uploader.timer.execute(uploader::poll);
+        if (uploader.store != null) {
+            uploader.timer.execute(uploader::poll);
+            uploader.timer.repeat(uploader::poll, POLL_INTERVAL);
+        }
         return uploader;
     }
 
@@ -232,7 +235,6 @@ public final class CheckpointUploader implements AutoCloseable {
     }
 
     private synchronized void poll() {
-        timer.schedule(this::poll, POLL_INTERVAL);
         Term current = currentTerm();
         if (current != null) startIfDue(current);
     }

@@ -37,6 +37,7 @@ class ShardSettingsTest {
                                 null,
                                 null,
                                 null,
+                                Duration.ofDays(1),
                                 Duration.ofSeconds(1),
                                 Duration.ofSeconds(30),
                                 Duration.ZERO,
@@ -132,6 +133,16 @@ class ShardSettingsTest {
         assertThatThrownBy(() -> bind(Map.of("lynse.catch-up-mb-per-sec", "0")))
                 .rootCause()
                 .hasMessageContaining("lynse.catch-up-mb-per-sec");
+    }
+
+    @Test
+    void bindsScrubInterval() {
+        var factory = new MemberSettingsFactory(bind(Map.of("lynse.scrub-interval", "7d")));
+
+        assertThat(factory.engine().scrubInterval()).isEqualTo(Duration.ofDays(7));
+        assertThatThrownBy(() -> bind(Map.of("lynse.scrub-interval", "0s")))
+                .rootCause()
+                .hasMessageContaining("lynse.scrub-interval");
     }
 
     @Test

@@ -60,8 +60,9 @@ public final class EngineResources implements AutoCloseable {
 
     /**
      * Creates resources with the process-wide limits of the settings: the memtable budget, the
-     * search threads and queue, the memory of indexes, the choice of kernels and the scrub rate. An
-     * engine that is opened with shared resources ignores these values in its own settings.
+     * search threads and queue, the memory of indexes, the choice of kernels and the scrub
+     * settings. An engine that is opened with shared resources ignores these values in its own
+     * settings.
      */
     public EngineResources(EngineSettings settings) {
         this(settings, FlushObserver.NONE);
@@ -79,7 +80,7 @@ public final class EngineResources implements AutoCloseable {
         segmentIndexes = new SegmentIndexCache(memory.segmentIndexBytes());
         codeIndexes = new SegmentIndexCache(MemoryUse.CODE_INDEXES, codeIndexBytesMax);
         filters = new FilterCache(segmentIndexes);
-        storage = new StorageResources(settings.scrubBytesPerSecond());
+        storage = new StorageResources(settings.scrubBytesPerSecond(), settings.scrubInterval());
         flushes =
                 new FlushResources(
                         settings.flushThresholds(),

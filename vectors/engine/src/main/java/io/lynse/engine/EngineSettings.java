@@ -40,8 +40,9 @@ import java.time.Duration;
  *     requests. Larger collections are verified in the background at each startup. At 200 MB/s, the
  *     default of 64 MiB takes a third of a second.
  * @param retention the limits on retaining the log for followers and pins
- * @param scrubBytesPerSecond the read rate of the continuous scrub that detects disk corruption, or
- *     0 to disable it
+ * @param scrubBytesPerSecond the read rate of the periodic scrub that detects disk corruption, or 0
+ *     to disable it
+ * @param scrubInterval the time between the starts of two scrub passes
  */
 public record EngineSettings(
         Path directory,
@@ -60,7 +61,8 @@ public record EngineSettings(
         boolean warmUp,
         long verifyOnOpenBytes,
         RetentionLimits retention,
-        long scrubBytesPerSecond) {
+        long scrubBytesPerSecond,
+        Duration scrubInterval) {
 
     private static final long MIB = 1 << 20;
 
@@ -73,6 +75,9 @@ public record EngineSettings(
         if (scrubBytesPerSecond < 0) {
             throw new IllegalArgumentException(
                     "scrubBytesPerSecond must not be negative: " + scrubBytesPerSecond);
+        }
+        if (!scrubInterval.isPositive()) {
+            throw new IllegalArgumentException("scrubInterval must be positive: " + scrubInterval);
         }
         if (queueWait.isNegative()) {
             throw new IllegalArgumentException("queueWait must not be negative: " + queueWait);
@@ -110,7 +115,8 @@ public record EngineSettings(
                 .warmUp(warmUp)
                 .verifyOnOpenBytes(verifyOnOpenBytes)
                 .retention(retention)
-                .scrubBytesPerSecond(scrubBytesPerSecond);
+                .scrubBytesPerSecond(scrubBytesPerSecond)
+                .scrubInterval(scrubInterval);
     }
 
     StorageSettings storage(LogSettings log, DiskSpace space) {
@@ -150,6 +156,7 @@ public record EngineSettings(
         private long verifyOnOpenBytes = 64 * MIB;
         private RetentionLimits retention = RetentionLimits.DEFAULT;
         private long scrubBytesPerSecond = 20 * MIB;
+        private Duration scrubInterval = Duration.ofDays(1);
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -235,6 +242,11 @@ public record EngineSettings(
             return this;
         }
 
+        public Builder scrubInterval(Duration value) {
+            scrubInterval = value;
+            return this;
+        }
+
         public Builder scrubBytesPerSecond(long value) {
             scrubBytesPerSecond = value;
             return this;
@@ -258,7 +270,8 @@ public record EngineSettings(
                     warmUp,
                     verifyOnOpenBytes,
                     retention,
-                    scrubBytesPerSecond);
+                    scrubBytesPerSecond,
+                    scrubInterval);
         }
     }
 }

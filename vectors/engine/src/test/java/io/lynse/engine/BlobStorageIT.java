@@ -184,6 +184,7 @@ class BlobStorageIT {
                     files.filter(file -> file.toString().endsWith(".dvd")).findAny().orElseThrow(),
                     MIB / 2);
         }
+        var _ = engine.engine().storage().requestScrub();
         await().until(() -> !engine.engine().health().corruptCollections().isEmpty());
         assertThat(engine.engine().health().corruptCollections().keySet())
                 .extracting(name -> name.collection())

@@ -38,7 +38,11 @@ class ScrubberIT {
 
     @BeforeEach
     void open() {
-        engine = new TestEngine(EngineSettings.of(directory));
+        engine =
+                new TestEngine(
+                        EngineSettings.builder(directory)
+                                .scrubInterval(Duration.ofSeconds(1))
+                                .build());
         collection = engine.create("c");
         List<float[]> vectors =
                 IntStream.range(0, ROWS).mapToObj(row -> new float[] {row, 1, 2, 3}).toList();
@@ -115,6 +119,17 @@ class ScrubberIT {
         CompletableFuture<Void> pass = engine.engine().storage().requestScrub();
         awaitCorruption("checksum failed");
         assertThat(pass).isNotDone();
+    }
+
+    @Test
+    void theDailyScheduleBeginsWithAPassAndDelaysNoRequest() {
+        engine.close();
+        engine = new TestEngine(EngineSettings.of(directory));
+        await().atMost(TIMEOUT).until(() -> engine.engine().health().scrubStats().passes() == 1);
+
+        assertThat(engine.engine().storage().requestScrub()).succeedsWithin(TIMEOUT);
+
+        assertThat(engine.engine().health().scrubStats().passes()).isEqualTo(2);
     }
 
     @Test

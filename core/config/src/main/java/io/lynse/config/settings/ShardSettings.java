@@ -86,6 +86,13 @@ public record ShardSettings(
                                     + " 1,000,000 bytes per second. With `0`, the scan runs only"
                                     + " when the checksums of a group's members differ.")
                 @Nullable Integer scrubMbPerSec,
+        @Setting(
+                        min = 1_000,
+                        help =
+                                "Interval between the starts of two background scans for"
+                                    + " corruption. The first scan begins at startup.")
+                @DefaultValue("24h")
+                Duration scrubInterval,
         // The minimum is two heartbeats.
         @Setting(
                         min = 500,
@@ -174,6 +181,7 @@ public record ShardSettings(
                 logPinAge,
                 catchUpMbPerSec,
                 scrubMbPerSec,
+                scrubInterval,
                 replicationTimeout,
                 checksumInterval,
                 stopWait,

@@ -41,7 +41,7 @@ public final class DiskGuard implements AutoCloseable {
      *     exhausted disk.
      * @param onSpaceAvailable resumes work that a full disk stopped. It runs when the disk is no
      *     longer full, and every 10 seconds while it is not full.
-     * @param scheduler runs a task after a delay
+     * @param scheduler repeats a task at an interval
      */
     public DiskGuard(
             DiskSpace disk,
@@ -58,10 +58,10 @@ public final class DiskGuard implements AutoCloseable {
         this.onSpaceAvailable = onSpaceAvailable;
     }
 
-    /** Checks the disk now, and then periodically until the guard is closed. */
+    /** Checks the disk now, and then periodically until the scheduler stops. */
     public void start() {
         checkFreeSpace();
-        if (!closed) scheduler.accept(this::start, INTERVAL);
+        scheduler.accept(this::checkFreeSpace, INTERVAL);
     }
 
     public DiskLevel level() {

@@ -16,21 +16,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * Rereads all data of one store periodically, to detect silent disk corruption before a query does.
- * Passes run on the process's scrub thread, within its rate limit. The dataset makes a corrupt
- * collection unavailable.
+ * Rereads all data of one store after its start and then periodically, to detect silent disk
+ * corruption before a query does. Passes run on the process's scrub thread, within its rate limit.
+ * The dataset makes a corrupt collection unavailable.
  */
 public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
 
-    // Between the starts of consecutive passes.
-    private static final long PASS_INTERVAL_MIN_NANOS = Duration.ofSeconds(10).toNanos();
-
+    private static final Duration REQUEST_RETRY = Duration.ofSeconds(10);
+    private static final Duration FAILURE_RETRY = Duration.ofHours(1);
     private static final long VALIDITY_MIN_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Predicate<ScrubRateLimiter> pass;
     private final TaskGroup tasks;
     private final RateLimiter rate;
-    private final boolean continuous;
+    private final boolean periodic;
+    private final Duration interval;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wakeUp = lock.newCondition();
     private final AtomicLong bytes = new AtomicLong();
@@ -40,7 +40,6 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     private long validUntilNanos = System.nanoTime();
     private boolean stopped;
     private boolean scrubbing;
-    private boolean scrubbedBefore;
     private long latestTicket; // identifies the pass that was scheduled last
 
     /**
@@ -51,13 +50,14 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
         this.pass = pass;
         tasks = resources.newScrubTasks();
         rate = resources.scrubRate();
-        continuous = resources.scrubsContinuously();
+        periodic = resources.scrubsPeriodically();
+        interval = resources.scrubInterval();
     }
 
     public void start() {
         lock.lock();
         try {
-            if (continuous) schedulePass(0);
+            if (periodic) schedulePass(Duration.ZERO);
         } finally {
             lock.unlock();
         }
@@ -79,7 +79,7 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
             }
             var request = new CompletableFuture<Void>();
             pendingRequests.add(request);
-            if (!passRequested && !scrubbing) schedulePass(0);
+            if (!passRequested && !scrubbing) schedulePass(Duration.ZERO);
             passRequested = true;
             return request;
         } finally {
@@ -92,19 +92,23 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     }
 
     /** Replaces the pass that is scheduled, if any. The caller holds the lock. */
-    private void schedulePass(long delayNanos) {
+    private void schedulePass(Duration delay) {
         long ticket = ++latestTicket;
-        tasks.schedule(() -> runPass(ticket), Duration.ofNanos(delayNanos));
+        tasks.cancelPending();
+        tasks.schedule(() -> runPass(ticket), delay);
     }
 
     private void runPass(long ticket) {
         if (!beginPass(ticket)) return;
         long startNanos = System.nanoTime();
+        boolean intact = false;
         try {
             List<CompletableFuture<Void>> requests = currentRequests();
-            if (pass.test(this) && !requests.isEmpty()) completeRequests(requests, startNanos);
+            intact = pass.test(this);
+            passes.incrementAndGet();
+            if (intact && !requests.isEmpty()) completeRequests(requests, startNanos);
         } finally {
-            endPass(startNanos);
+            endPass(startNanos, intact);
         }
     }
 
@@ -112,8 +116,6 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
         lock.lock();
         try {
             if (stopped || ticket != latestTicket) return false;
-            if (scrubbedBefore) passes.incrementAndGet();
-            scrubbedBefore = true;
             scrubbing = true;
             return true;
         } finally {
@@ -121,18 +123,26 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
         }
     }
 
-    private void endPass(long startNanos) {
+    private void endPass(long startNanos, boolean intact) {
         lock.lock();
         try {
             scrubbing = false;
             if (passRequested) {
-                schedulePass(0);
-            } else if (continuous || !pendingRequests.isEmpty()) {
-                schedulePass(startNanos + PASS_INTERVAL_MIN_NANOS - System.nanoTime());
+                schedulePass(Duration.ZERO);
+            } else if (periodic || !pendingRequests.isEmpty()) {
+                Duration next = nextInterval(interval, intact, !pendingRequests.isEmpty());
+                schedulePass(next.minusNanos(System.nanoTime() - startNanos));
             }
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the time between the starts of the last pass and the next one. */
+    static Duration nextInterval(Duration configured, boolean intact, boolean requested) {
+        if (intact) return configured;
+        Duration retry = requested ? REQUEST_RETRY : FAILURE_RETRY;
+        return retry.compareTo(configured) < 0 ? retry : configured;
     }
 
     private List<CompletableFuture<Void>> currentRequests() {

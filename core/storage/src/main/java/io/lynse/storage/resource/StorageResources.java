@@ -2,34 +2,38 @@ package io.lynse.storage.resource;
 
 import io.lynse.storage.disk.DiskBudget;
 
+import java.time.Duration;
+
 /**
  * The background threads, the scrub rate and the disk budget that all stores of a process share. A
  * store owns only its log thread and its apply thread. Close the stores first.
  */
 public final class StorageResources implements AutoCloseable {
 
-    /** The rate of a scrub on request, if continuous scrubbing is off. */
+    /** The rate of a scrub on request, if periodic scrubbing is off. */
     private static final long ON_DEMAND_SCRUB_BYTES_PER_SECOND = 20 << 20;
 
-    // A checkpoint or a disk check can wait for an apply thread that is blocked on a full disk.
-    // With a fixed number of threads, that would keep the other stores from trimming their logs
-    // and from detecting free space.
+    // A checkpoint can wait for an apply thread that is blocked on a full disk. With a fixed number
+    // of threads, that would keep the other stores from trimming their logs.
     private final TaskPool checkpoints = TaskPool.elastic("lynse-checkpoint");
-    private final TaskPool diskChecks = TaskPool.elastic("lynse-disk");
+    private final TaskPool diskChecks = TaskPool.fixed("lynse-disk", 1);
     private final TaskPool scrubs = TaskPool.lowPriority("lynse-scrub");
     private final TaskPool checksums = TaskPool.lowPriority("lynse-checksum");
     private final DiskBudget diskBudget = new DiskBudget();
     private final RateLimiter scrubRate;
-    private final boolean scrubsContinuously;
+    private final Duration scrubInterval;
+    private final boolean scrubsPeriodically;
 
     /**
      * @param scrubBytesPerSecond the limit for all stores together; 0 scrubs only on request
+     * @param scrubInterval the time between the starts of two passes over one store
      */
-    public StorageResources(long scrubBytesPerSecond) {
-        scrubsContinuously = scrubBytesPerSecond > 0;
+    public StorageResources(long scrubBytesPerSecond, Duration scrubInterval) {
+        this.scrubInterval = scrubInterval;
+        scrubsPeriodically = scrubBytesPerSecond > 0;
         scrubRate =
                 new RateLimiter(
-                        scrubsContinuously ? scrubBytesPerSecond : ON_DEMAND_SCRUB_BYTES_PER_SECOND,
+                        scrubsPeriodically ? scrubBytesPerSecond : ON_DEMAND_SCRUB_BYTES_PER_SECOND,
                         System::nanoTime);
     }
 
@@ -37,6 +41,7 @@ public final class StorageResources implements AutoCloseable {
         return checkpoints.newGroup();
     }
 
+    /** All stores share one thread for these tasks, so a task must not wait for its store. */
     public TaskGroup newDiskCheckTasks() {
         return diskChecks.newGroup();
     }
@@ -54,12 +59,16 @@ public final class StorageResources implements AutoCloseable {
         return diskBudget;
     }
 
+    public Duration scrubInterval() {
+        return scrubInterval;
+    }
+
     public RateLimiter scrubRate() {
         return scrubRate;
     }
 
-    public boolean scrubsContinuously() {
-        return scrubsContinuously;
+    public boolean scrubsPeriodically() {
+        return scrubsPeriodically;
     }
 
     @Override

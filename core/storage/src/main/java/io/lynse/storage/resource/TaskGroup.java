@@ -55,6 +55,38 @@ public final class TaskGroup implements AutoCloseable {
         }
     }
 
+    /**
+     * Repeats a short task until the group is closed, also after an exception. Runs are due at the
+     * multiples of the interval on the process's clock, so one wake-up of the pool serves all
+     * groups.
+     */
+    public void repeat(Runnable task, Duration interval) {
+        schedule(
+                () -> {
+                    try {
+                        task.run();
+                    } finally {
+                        repeat(task, interval);
+                    }
+                },
+                untilNextMultiple(interval, System.nanoTime()));
+    }
+
+    static Duration untilNextMultiple(Duration interval, long nowNanos) {
+        return interval.minusNanos(Math.floorMod(nowNanos, interval.toNanos()));
+    }
+
+    /** Cancels the tasks that have not started. */
+    public void cancelPending() {
+        lock.lock();
+        try {
+            pending.values().forEach(future -> future.cancel(false));
+            pending.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void run(Object key, Runnable task) {
         lock.lock();
         try {
@@ -92,8 +124,7 @@ public final class TaskGroup implements AutoCloseable {
         lock.lock();
         try {
             closed = true;
-            pending.values().forEach(future -> future.cancel(false));
-            pending.clear();
+            cancelPending();
         } finally {
             lock.unlock();
         }

@@ -16,7 +16,7 @@ class ScrubberRateLimitIT {
 
     @Test
     void readsNoFasterThanItsRate() {
-        try (var resources = new StorageResources(1_000_000);
+        try (var resources = new StorageResources(1_000_000, Duration.ofDays(1));
                 var scrubber = new Scrubber(_ -> true, resources)) {
             long startNanos = System.nanoTime();
             for (int chunk = 0; chunk < 4; chunk++) assertThat(scrubber.acquire(100_000)).isTrue();

@@ -88,12 +88,11 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     public void start(BooleanSupplier exhausted) {
         diskExhausted = exhausted;
-        tasks.schedule(this::tick, TICK);
+        tasks.repeat(this::tick, TICK);
     }
 
     private void tick() {
         if (bufferedBytes() > 0) requestFlush();
-        tasks.schedule(this::tick, TICK);
     }
 
     /**

@@ -63,6 +63,7 @@ class SnapshotRebuildIT {
                         settings ->
                                 settings.toBuilder()
                                         .retention(RetentionLimits.DEFAULT.withoutFollowers())
+                                        .scrubInterval(Duration.ofSeconds(10))
                                         .build());
         primary = group.nodes.getFirst();
         replica = group.nodes.getLast();

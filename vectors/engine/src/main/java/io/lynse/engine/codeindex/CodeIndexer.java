@@ -103,6 +103,7 @@ public final class CodeIndexer implements AutoCloseable {
     /** Starts the periodic checks. */
     public void start() {
         tasks.execute(this::checkAll);
+        tasks.repeat(this::checkAll, CHECK_INTERVAL);
     }
 
     /** Returns the state of all code indexes of a collection. */
@@ -190,20 +191,16 @@ public final class CodeIndexer implements AutoCloseable {
     }
 
     private void checkAll() {
-        try {
-            for (CollectionId id : collections.ids()) {
-                List<VectorIndexKey<?>> keys = collections.wanted(id);
-                if (keys.isEmpty() && cache.bytes() == 0) continue;
-                try {
-                    inspect(id, keys, true);
-                } catch (RuntimeException unavailable) {
-                    logSkipped(id, unavailable);
-                }
+        for (CollectionId id : collections.ids()) {
+            List<VectorIndexKey<?>> keys = collections.wanted(id);
+            if (keys.isEmpty() && cache.bytes() == 0) continue;
+            try {
+                inspect(id, keys, true);
+            } catch (RuntimeException unavailable) {
+                logSkipped(id, unavailable);
             }
-            cache.cancelUnrequested(REQUEST_TIMEOUT);
-        } finally {
-            tasks.schedule(this::checkAll, CHECK_INTERVAL);
         }
+        cache.cancelUnrequested(REQUEST_TIMEOUT);
     }
 
     /**

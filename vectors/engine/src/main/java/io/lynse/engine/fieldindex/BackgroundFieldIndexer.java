@@ -74,15 +74,7 @@ public final class BackgroundFieldIndexer implements AutoCloseable {
 
     /** Starts the periodic checks. */
     public void start() {
-        tasks.schedule(
-                () -> {
-                    try {
-                        check();
-                    } finally {
-                        start();
-                    }
-                },
-                CHECK_INTERVAL);
+        tasks.repeat(this::check, CHECK_INTERVAL);
     }
 
     /** Checks all collections once. */

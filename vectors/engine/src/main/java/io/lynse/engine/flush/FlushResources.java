@@ -1,7 +1,6 @@
 package io.lynse.engine.flush;
 
 import io.lynse.engine.memtable.ChunkPool;
-import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.resource.TaskPool;
 
 import java.time.Duration;
@@ -32,12 +31,7 @@ public final class FlushResources implements AutoCloseable {
         budget = new MemtableBudget(memtableBytesMax, observer);
         chunks = new ChunkPool(Math.min(memtableBytesMax, 3 * limits.bytes()));
         threads = TaskPool.fixed("lynse-flush", threadCount);
-        freeUnusedChunks(threads.newGroup());
-    }
-
-    private void freeUnusedChunks(TaskGroup tasks) {
-        chunks.freeUnused();
-        tasks.schedule(() -> freeUnusedChunks(tasks), CHUNK_IDLE_TIME);
+        threads.newGroup().repeat(chunks::freeUnused, CHUNK_IDLE_TIME);
     }
 
     /** Returns the bytes that all memtables currently use. */

@@ -72,6 +72,7 @@ class EqualNodeStreamsE2E {
     @Test
     void aMemberWithACorruptSegmentIsRebuilt() throws IOException {
         try (var cluster = new EqualCluster("equal-node-corrupt-stream", 3, 1)) {
+            cluster.withEnvironment(2, Map.of("LYNSE_SCRUB_INTERVAL", "10s"));
             cluster.start();
             Api api = cluster.node(0).api();
             acknowledged.set(2000);

@@ -44,6 +44,7 @@ class SwitchoverE2E {
     void start() throws IOException {
         var environment = new HashMap<>(Node.FAST_START_ENVIRONMENT);
         environment.put("LYNSE_STOP_WAIT", "60s");
+        environment.put("LYNSE_SCRUB_INTERVAL", "10s");
         // Tolerate short stalls without a failover.
         group =
                 new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10")
