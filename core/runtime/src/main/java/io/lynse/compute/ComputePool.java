@@ -31,9 +31,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the CPU-bound work of queries on platform threads, one running task per core. Virtual
- * threads are not preempted, so long computations on them would starve other requests. Only {@link
- * #invokeShort} runs a task on the caller's thread. Thread-safe.
+ * Runs the CPU-bound work of queries on platform threads, with the cores that a {@link
+ * CoreScheduler} assigns. Virtual threads are not preempted, so long computations on them would
+ * starve other requests. Only {@link #invokeShort} runs a task on the caller's thread. Thread-safe.
  *
  * <p>A long task calls {@link #checkpoint} about once per millisecond. There it stops if its
  * deadline has passed. After each time slice, it also pauses if the {@link CoreScheduler} prefers
@@ -47,7 +47,7 @@ public final class ComputePool implements AutoCloseable {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    static final Duration TIME_SLICE = Duration.ofMillis(5);
+    static final Duration TIME_SLICE = Duration.ofNanos(CoreScheduler.SLICE_NANOS);
 
     /** Limits the threads. Beyond it, a queued task waits until a started task has finished. */
     private static final int PAUSED_MAX = 256;
@@ -61,8 +61,15 @@ public final class ComputePool implements AutoCloseable {
     /** A short task that takes longer is probably reading from disk or running uncompiled code. */
     static final Duration SHORT_TIME_MAX = Duration.ofMillis(10);
 
-    /** The number of short tasks that run on the pool after a slow one. */
-    static final int POOLED_AFTER_SLOW = 16;
+    /**
+     * A slow short task adds this to {@link #slowScore}, and a fast one subtracts 1. The score
+     * therefore grows only if over a fifth of the tasks are slow. A single slow task proves
+     * nothing, because the operating system or the garbage collector may have paused it.
+     */
+    private static final int SLOW_PENALTY = 4;
+
+    /** Above this score, short tasks run on the pool. */
+    static final int SLOW_SCORE_LIMIT = 16;
 
     private static final ScopedValue<Running> CURRENT = ScopedValue.newInstance();
 
@@ -77,6 +84,7 @@ public final class ComputePool implements AutoCloseable {
 
     private final int cores;
     private final CoreScheduler scheduler;
+    private final TaskQueue queue;
     private final ExecutorService threads;
     private final LongSupplier nanoClock;
     private final LongSupplier cpuClock;
@@ -85,35 +93,45 @@ public final class ComputePool implements AutoCloseable {
     /** The number of tasks that are queued, paused or running, on any thread. */
     private final AtomicInteger load = new AtomicInteger();
 
-    private final AtomicInteger pooledShortTasks = new AtomicInteger();
+    private final AtomicInteger slowScore = new AtomicInteger();
 
     /**
      * Creates a pool. Threads start on demand.
      *
      * @param threadPrefix the name of a thread, without its number
-     * @param cores the maximum number of tasks that run at once
      * @param queueMax the maximum number of tasks that wait for their start
      */
-    public ComputePool(String threadPrefix, int cores, int queueMax) {
+    public ComputePool(String threadPrefix, CoreScheduler scheduler, int queueMax) {
         // With elapsed time, a garbage collection would make a small query look expensive.
-        this(threadPrefix, cores, queueMax, System::nanoTime, StarvationBackoff.THREAD_CPU_CLOCK);
+        this(
+                threadPrefix,
+                scheduler,
+                queueMax,
+                System::nanoTime,
+                StarvationBackoff.THREAD_CPU_CLOCK);
+    }
+
+    /** Creates a pool that does not share its cores with the rest of the process. */
+    public ComputePool(String threadPrefix, int cores, int queueMax) {
+        this(threadPrefix, new CoreScheduler(cores), queueMax);
     }
 
     ComputePool(
             String threadPrefix,
-            int cores,
+            CoreScheduler scheduler,
             int queueMax,
             LongSupplier nanoClock,
             LongSupplier cpuClock) {
         this.cpuClock = cpuClock;
-        this.cores = cores;
+        this.scheduler = scheduler;
+        this.cores = scheduler.cores();
         this.nanoClock = nanoClock;
         callerPermits = new Semaphore(cores);
-        scheduler = new CoreScheduler(cores, queueMax, cores + PAUSED_MAX, TIME_SLICE.toNanos());
+        queue = new TaskQueue(scheduler, queueMax, cores + PAUSED_MAX, this::start);
         threads =
                 new ThreadPoolExecutor(
                         cores,
-                        Integer.MAX_VALUE, // The scheduler limits the threads.
+                        Integer.MAX_VALUE, // The queue limits the threads.
                         1,
                         TimeUnit.SECONDS,
                         new SynchronousQueue<>(),
@@ -166,7 +184,7 @@ public final class ComputePool implements AutoCloseable {
         ComputePool pool = CURRENT.get().pool;
         Task task = CURRENT.get().task;
         pool.nextSlice(task);
-        pool.start(pool.scheduler.block(task));
+        pool.scheduler.release(task);
         try {
             return wait.await();
         } finally {
@@ -219,28 +237,27 @@ public final class ComputePool implements AutoCloseable {
     /**
      * Runs a task that should take well under a millisecond, with the errors of {@link #invokeAll}.
      * The task runs on the calling thread, which saves two context switches. It runs on the pool if
-     * as many callers are computing as the pool has cores, if a recent short task was slow, or if
-     * its query has already used much CPU time.
+     * as many callers are computing as the pool has cores, if many recent short tasks were slow, or
+     * if its query has already used much CPU time.
      *
      * @param task must be repeatable: if it is slow, it ends at a checkpoint and restarts on the
      *     pool
      */
     public <T> T invokeShort(RequestMemory memory, Deadline deadline, Callable<T> task) {
-        boolean recentlySlow = pooledShortTasks.get() > 0 && pooledShortTasks.getAndDecrement() > 0;
-        if (recentlySlow
+        if (slowScore.get() > SLOW_SCORE_LIMIT
                 || deadline.control().cpuNanos() > SHORT_TIME_MAX.toNanos()
-                || scheduler.isClosed()
+                || queue.isClosed()
                 || !callerPermits.tryAcquire()) {
             return invoke(memory, deadline, () -> callTimed(task));
         }
         var work = new Invocation<>(task, memory, deadline, new AtomicReference<>());
-        var state = new Task(work, work, true);
+        var state = new Task(queue, work, work, true);
         state.sliceStartNanos = nanoClock.getAsLong();
         load.incrementAndGet();
         try {
             return ScopedValue.where(CURRENT, new Running(this, state)).call(() -> callTimed(task));
         } catch (NotShortException slow) {
-            pooledShortTasks.set(POOLED_AFTER_SLOW);
+            recordSlow();
         } catch (Exception failure) {
             throw unchecked(failure);
         } finally {
@@ -257,9 +274,15 @@ public final class ComputePool implements AutoCloseable {
         long startNanos = nanoClock.getAsLong();
         T result = task.call();
         if (nanoClock.getAsLong() - startNanos > SHORT_TIME_MAX.toNanos()) {
-            pooledShortTasks.set(POOLED_AFTER_SLOW);
+            recordSlow();
+        } else if (slowScore.get() > 0) {
+            slowScore.decrementAndGet();
         }
         return result;
+    }
+
+    private void recordSlow() {
+        slowScore.updateAndGet(score -> Math.min(score + SLOW_PENALTY, 2 * SLOW_SCORE_LIMIT));
     }
 
     /**
@@ -273,7 +296,7 @@ public final class ComputePool implements AutoCloseable {
             executeOrReject(task);
         } catch (RejectedExecutionException rejected) {
             throw new LynseException(
-                    scheduler.isClosed()
+                    queue.isClosed()
                             ? new LynseError.Unavailable("the node is stopping", RETRY_AFTER)
                             : new LynseError.Overloaded("too many reads are waiting", RETRY_AFTER),
                     rejected);
@@ -289,14 +312,12 @@ public final class ComputePool implements AutoCloseable {
                         ? own
                         : new Subtask(task, CURRENT.isBound() ? CURRENT.get().task : null);
         load.incrementAndGet();
-        Task startable;
         try {
-            startable = scheduler.submit(new Task(work, task, false));
+            queue.submit(new Task(queue, work, task, false));
         } catch (RejectedExecutionException rejected) {
             load.decrementAndGet();
             throw rejected;
         }
-        start(startable);
     }
 
     /**
@@ -311,12 +332,13 @@ public final class ComputePool implements AutoCloseable {
         }
     }
 
-    private static <T> T await(Future<T> result, BooleanSupplier givesUp) {
+    private <T> T await(Future<T> result, BooleanSupplier givesUp) {
         while (true) {
             try {
                 return result.get(POLL_NANOS, TimeUnit.NANOSECONDS);
             } catch (TimeoutException stillRunning) {
                 if (givesUp.getAsBoolean()) throw timedOutWaiting();
+                scheduler.reassignExpiredLeases();
             } catch (ExecutionException failed) {
                 throw unchecked(failed.getCause() == null ? failed : failed.getCause());
             } catch (InterruptedException interrupted) {
@@ -330,36 +352,36 @@ public final class ComputePool implements AutoCloseable {
 
     /** Returns a snapshot of the queued tasks, oldest first. */
     public List<Runnable> queued() {
-        return scheduler.queued();
+        return queue.queued();
     }
 
     /** Removes a queued task. If this returns true, the caller must do the task's work. */
     public boolean remove(Runnable task) {
-        if (!scheduler.remove(task)) return false;
+        if (!queue.remove(task)) return false;
         load.decrementAndGet();
         return true;
     }
 
     /** Returns the number of cores that have no work. */
     public int idleCores() {
-        return Math.max(0, cores - load.get());
+        return Math.clamp(cores - load.get(), 0, scheduler.freeCores());
     }
 
-    /** Returns whether there are more tasks than cores. */
+    /** Returns whether the process has more work than cores. */
     public boolean isContended() {
-        return load.get() > cores;
+        return load.get() > cores || scheduler.isContended();
     }
 
     /** Stops accepting tasks. Accepted tasks finish on their own. */
     @Override
     public void close() {
-        scheduler.close();
+        queue.close();
         stopThreadsIfDone();
     }
 
     /** A paused task can still hand its core to a queued task, which needs a new thread. */
     private void stopThreadsIfDone() {
-        if (scheduler.isClosed() && scheduler.isIdle()) threads.shutdown();
+        if (queue.isClosed() && queue.isIdle()) threads.shutdown();
     }
 
     private void start(@Nullable Task task) {
@@ -385,7 +407,7 @@ public final class ComputePool implements AutoCloseable {
     private @Nullable Task finish(Task task) {
         nextSlice(task);
         load.decrementAndGet();
-        Task next = scheduler.finish(task);
+        Task next = queue.finish(task);
         stopThreadsIfDone();
         return next;
     }
@@ -432,11 +454,12 @@ public final class ComputePool implements AutoCloseable {
 
     /** Returns when the task has a core. An abandoned task unwinds without one. */
     private void pause(Task task) {
-        start(scheduler.pause(task));
+        queue.pause(task);
         try {
             while (!task.hasCore) {
                 if (task.work.isAbandoned()) throw timedOut();
                 LockSupport.parkNanos(this, POLL_NANOS);
+                if (!task.hasCore) scheduler.reassignExpiredLeases();
             }
         } finally {
             startSlice(task);

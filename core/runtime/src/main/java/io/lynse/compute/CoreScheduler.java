@@ -1,157 +1,294 @@
 package io.lynse.compute;
 
+import io.lynse.model.QueryControl;
+
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /**
- * Decides which tasks may use the cores of a pool. Thread-safe.
+ * Decides which threads of a process may compute: those of vector reads, Qdrant computations, log
+ * queries and graph builds. The log, flushes, replication and health checks never request a core.
+ * Thread-safe.
  *
- * <p>A free core goes to the task whose query has used the fewest time slices, and among those to
- * the one that has waited longest. That rule alone would let a steady flow of small queries starve
- * all others, so every fourth choice ignores the CPU time.
+ * <p><b>Shares.</b> Queries and builds are each guaranteed half of the cores, and at least one.
+ * Either side borrows the cores that the other does not use. A thread within its side's share
+ * starts at once, and the borrower pauses at a later checkpoint. Neither side therefore waits for
+ * the other, and a query that waits for a build cannot deadlock.
  *
- * <p>The scheduler wakes a paused task itself. If a method returns a task, that task has not
- * started yet, and the caller must run it.
+ * <p><b>Order.</b> Within a side, a free core goes to the query that has used the least CPU time,
+ * then by rank, then to the longest wait. That rule alone would let a steady flow of small queries
+ * starve all others, so every fourth choice takes the longest wait.
+ *
+ * <p><b>Leases.</b> A core from {@link #acquire} is a lease, which its thread renews at each
+ * checkpoint. If the thread blocks, for example on a slow client or on a shard in the same process,
+ * waiting work takes the core. The core of a {@link Task} does not expire, because a running task
+ * holds heap that no budget counts.
  */
-final class CoreScheduler {
+public final class CoreScheduler {
+
+    static final long SLICE_NANOS = Duration.ofMillis(5).toNanos();
+    static final long LEASE_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** CPU times are compared in this unit, so that all small queries are equal. */
+    static final long PRIORITY_UNIT_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** Builds need throughput and no low latency, so their threads alternate less often. */
+    private static final long BUILD_SLICE_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final int CHOICES_PER_OLDEST = 4;
 
-    private final int queueMax;
-    private final int startedMax;
-    private final long sliceNanos;
+    private static final CoreScheduler PROCESS =
+            new CoreScheduler(Runtime.getRuntime().availableProcessors());
 
-    /** The queued and the paused tasks, longest wait first. */
-    private final SequencedSet<Task> waiting = new LinkedHashSet<>();
+    /** The threads of either the queries or the builds. Changed under the scheduler's monitor. */
+    static final class Share {
+        private final int guaranteedCores;
+        private final long sliceNanos;
+        private final List<CoreTicket> running = new ArrayList<>();
 
-    private int freeCores;
-    private int queued;
-    private int started;
-    private int choices;
-    private volatile boolean closed;
+        /** In order of arrival. The pools' queues and thread limits bound its size. */
+        private final SequencedSet<CoreTicket> waiting = new LinkedHashSet<>();
 
-    /**
-     * @param queueMax the maximum number of tasks that wait for their start
-     * @param startedMax the maximum number of running and paused tasks, which each have a thread
-     */
-    CoreScheduler(int cores, int queueMax, int startedMax, long sliceNanos) {
-        freeCores = cores;
-        this.queueMax = queueMax;
-        this.startedMax = startedMax;
-        this.sliceNanos = sliceNanos;
+        private int choices;
+
+        // Checkpoints read these without the monitor.
+        private volatile int freeCores; // negative while borrowed cores must be returned
+        private volatile int waitingCount;
+
+        private Share(int guaranteedCores, long sliceNanos) {
+            this.guaranteedCores = guaranteedCores;
+            this.sliceNanos = sliceNanos;
+        }
+    }
+
+    final Share queries;
+    private final Share builds;
+    private final int cores;
+    private final LongSupplier nanoClock;
+    private final AtomicLong queryNumbers = new AtomicLong();
+
+    /** Creates a scheduler that is independent of {@linkplain #ofThisProcess the process's}. */
+    public CoreScheduler(int cores) {
+        this(cores, System::nanoTime);
+    }
+
+    CoreScheduler(int cores, LongSupplier nanoClock) {
+        this.cores = cores;
+        this.nanoClock = nanoClock;
+        queries = new Share(Math.ceilDiv(cores, 2), SLICE_NANOS);
+        builds = new Share(Math.max(1, cores / 2), BUILD_SLICE_NANOS);
+        publishCounts();
+    }
+
+    public static CoreScheduler ofThisProcess() {
+        return PROCESS;
+    }
+
+    public int cores() {
+        return cores;
+    }
+
+    /** Returns a ticket for the first thread of a query. A newer query has a higher rank. */
+    public CoreTicket newQuery(QueryControl control) {
+        return new CoreTicket(queries, control, queryNumbers.incrementAndGet());
+    }
+
+    /** Returns a ticket for one thread of a build. */
+    public CoreTicket newBuildThread() {
+        return new CoreTicket(builds, QueryControl.NONE, 0);
+    }
+
+    /** Returns whether queries want more cores than they may use. */
+    public boolean isContended() {
+        return queries.waitingCount > 0 || queries.freeCores < 0;
+    }
+
+    /** Returns the number of cores that queries could take now. */
+    int freeCores() {
+        return Math.max(0, queries.freeCores);
+    }
+
+    int waitingCount() {
+        return queries.waitingCount + builds.waitingCount;
+    }
+
+    /** Takes a core if one is free. The ticket must have none. */
+    public boolean tryAcquire(CoreTicket ticket) {
+        if (ticket.share.freeCores <= 0) return false;
+        synchronized (this) {
+            if (freeCores(ticket.share) <= 0) return false;
+            grant(ticket);
+            publishCounts();
+            return true;
+        }
     }
 
     /**
-     * Accepts a new task.
+     * Gives up the ticket's core if it has one, and waits until it gets a core. The lease can
+     * expire before the thread wakes up. The thread then runs until its next checkpoint.
      *
-     * @throws RejectedExecutionException if the queue is full or the scheduler is closed
+     * @param checkRunning is called during the wait, and throws to end it
      */
-    synchronized @Nullable Task submit(Task task) {
-        if (closed || queued >= queueMax) throw new RejectedExecutionException();
-        queued++;
-        waiting.add(task);
-        return assignCore(null);
-    }
-
-    /** Offers a task's core to the waiting tasks. The task waits with them, and may get it back. */
-    synchronized @Nullable Task pause(Task task) {
-        waiting.add(task);
-        releaseCore(task);
-        return assignCore(task.work.batchKey());
-    }
-
-    /** Takes the core of a task that is about to block. */
-    synchronized @Nullable Task block(Task task) {
-        releaseCore(task);
-        return assignCore(null);
-    }
-
-    /** Removes a started task, with or without a core. */
-    synchronized @Nullable Task finish(Task task) {
-        waiting.remove(task);
-        releaseCore(task);
-        started--;
-        return assignCore(null);
-    }
-
-    /** Removes a task that has not started, and returns whether it was found. */
-    synchronized boolean remove(Runnable submitted) {
-        for (Task task : waiting) {
-            if (!task.isStarted && task.submitted == submitted) {
-                waiting.remove(task);
-                queued--;
-                return true;
+    public void acquire(CoreTicket ticket, Runnable checkRunning) {
+        ticket.thread = Thread.currentThread();
+        try {
+            TaskQueue.startAll(enqueue(ticket, null));
+            while (ticket.isWaiting) {
+                LockSupport.parkNanos(this, LEASE_NANOS);
+                if (!ticket.isWaiting) return;
+                checkRunning.run();
+                reassignExpiredLeases();
             }
+        } catch (RuntimeException | Error ended) {
+            release(ticket);
+            throw ended;
         }
-        return false;
     }
 
-    /** Returns the work that has not started, oldest first. */
-    synchronized List<Runnable> queued() {
-        if (queued == 0) return List.of();
-        return waiting.stream()
-                .filter(task -> !task.isStarted)
-                .map(task -> task.submitted)
-                .toList();
+    /** Renews the lease. Returns false if the thread must call {@link #acquire} to continue. */
+    public boolean renew(CoreTicket ticket) {
+        if (!ticket.hasCore) return tryAcquire(ticket);
+        long now = nanoClock.getAsLong();
+        charge(ticket, now);
+        ticket.renewedAtNanos = now;
+        Share share = ticket.share;
+        long heldNanos = now - ticket.grantedAtNanos;
+        if (share.freeCores < 0) return heldNanos < SLICE_NANOS;
+        return share.waitingCount == 0 || heldNanos < share.sliceNanos;
     }
 
-    synchronized void close() {
-        closed = true;
+    /** Gives up the ticket's core or its place in the queue, if it has one. */
+    public void release(CoreTicket ticket) {
+        TaskQueue.startAll(remove(ticket));
     }
 
-    boolean isClosed() {
-        return closed;
+    /** The scheduler has no thread, so each thread that waits calls this periodically. */
+    void reassignExpiredLeases() {
+        if (waitingCount() > 0) TaskQueue.startAll(dispatch(null));
     }
 
-    synchronized boolean isIdle() {
-        return started == 0 && queued == 0;
+    /**
+     * Takes the ticket's core if it has one, and queues the ticket.
+     *
+     * @param deferredBatch the batch key of queued tasks that must not get this core
+     * @return the tasks that the caller must start
+     */
+    synchronized List<Task> enqueue(CoreTicket ticket, @Nullable Object deferredBatch) {
+        revoke(ticket);
+        ticket.isWaiting = true;
+        ticket.share.waiting.add(ticket);
+        return dispatch(deferredBatch);
     }
 
-    private void releaseCore(Task task) {
-        if (task.hasCore) freeCores++;
-        task.hasCore = false;
+    /** Removes a ticket, and returns the tasks that the caller must start. */
+    synchronized List<Task> remove(CoreTicket ticket) {
+        revoke(ticket);
+        ticket.share.waiting.remove(ticket);
+        return dispatch(null);
     }
 
-    private @Nullable Task assignCore(@Nullable Object deferredBatch) {
-        Task next = freeCores == 0 ? null : choose(deferredBatch);
-        if (next == null) return null;
-        waiting.remove(next);
-        freeCores--;
-        next.hasCore = true;
-        if (next.isStarted) {
-            if (next.thread != Thread.currentThread()) LockSupport.unpark(next.thread);
-            return null;
+    private synchronized List<Task> dispatch(@Nullable Object deferredBatch) {
+        if (queries.waiting.size() > freeCores(queries)
+                || builds.waiting.size() > freeCores(builds)) {
+            expireLeases(queries);
+            expireLeases(builds);
         }
-        next.isStarted = true;
-        queued--;
-        started++;
-        return next;
+        var startable = new ArrayList<Task>();
+        boolean granted = grantNext(queries, deferredBatch, startable);
+        while (granted) granted = grantNext(queries, null, startable);
+        do {
+            granted = grantNext(builds, null, startable);
+        } while (granted);
+        publishCounts();
+        return startable;
     }
 
-    private @Nullable Task choose(@Nullable Object deferredBatch) {
-        if (waiting.isEmpty()) return null;
-        boolean takesOldest = ++choices % CHOICES_PER_OLDEST == 0;
-        Task best = null;
-        long fewestSlices = Long.MAX_VALUE;
-        for (Task task : waiting) {
-            if (!task.isStarted && !mayStart(task, deferredBatch)) continue;
-            long slices = task.account.cpuNanos() / sliceNanos;
-            if (takesOldest || slices == 0) return task;
-            if (slices < fewestSlices) {
-                best = task;
-                fewestSlices = slices;
+    private void expireLeases(Share share) {
+        long now = nanoClock.getAsLong();
+        for (int i = share.running.size() - 1; i >= 0; i--) {
+            CoreTicket ticket = share.running.get(i);
+            if (!(ticket instanceof Task) && now - ticket.renewedAtNanos > LEASE_NANOS)
+                revoke(ticket);
+        }
+    }
+
+    private boolean grantNext(Share share, @Nullable Object deferredBatch, List<Task> startable) {
+        CoreTicket next = freeCores(share) > 0 ? choose(share, deferredBatch) : null;
+        if (next == null) return false;
+        share.waiting.remove(next);
+        grant(next);
+        if (next instanceof Task task && !task.isStarted) {
+            task.queue.markStarted(task);
+            startable.add(task);
+        } else if (next.thread != Thread.currentThread()) {
+            LockSupport.unpark(next.thread);
+        }
+        return true;
+    }
+
+    private static @Nullable CoreTicket choose(Share share, @Nullable Object deferredBatch) {
+        boolean takesOldest =
+                share.waiting.size() <= 1 || ++share.choices % CHOICES_PER_OLDEST == 0;
+        CoreTicket best = null;
+        long bestUnits = 0;
+        for (CoreTicket ticket : share.waiting) {
+            if (ticket instanceof Task task
+                    && !task.isStarted
+                    && !task.queue.mayStart(task, deferredBatch)) continue;
+            long units = ticket.queryNanos() / PRIORITY_UNIT_NANOS;
+            if (takesOldest || (units == 0 && ticket instanceof Task)) return ticket;
+            if (best == null
+                    || units < bestUnits
+                    || (units == bestUnits && ticket.rank > best.rank)) {
+                best = ticket;
+                bestUnits = units;
             }
         }
         return best;
     }
 
-    private boolean mayStart(Task task, @Nullable Object deferredBatch) {
-        return started < startedMax
-                && (deferredBatch == null || !deferredBatch.equals(task.work.batchKey()));
+    private int freeCores(Share share) {
+        Share other = share == queries ? builds : queries;
+        int othersDemand = other.running.size() + other.waiting.size();
+        return Math.max(share.guaranteedCores, cores - othersDemand) - share.running.size();
+    }
+
+    private void publishCounts() {
+        queries.freeCores = freeCores(queries);
+        queries.waitingCount = queries.waiting.size();
+        builds.freeCores = freeCores(builds);
+        builds.waitingCount = builds.waiting.size();
+    }
+
+    private void grant(CoreTicket ticket) {
+        long now = nanoClock.getAsLong();
+        ticket.share.running.add(ticket);
+        ticket.grantedAtNanos = now;
+        ticket.renewedAtNanos = now;
+        ticket.hasCore = true;
+        ticket.isWaiting = false;
+    }
+
+    private void revoke(CoreTicket ticket) {
+        if (!ticket.share.running.remove(ticket)) return;
+        ticket.hasCore = false;
+        // A pool charges its tasks by the CPU clock of their threads.
+        if (!(ticket instanceof Task)) charge(ticket, nanoClock.getAsLong());
+    }
+
+    /**
+     * Charges the time since the last checkpoint, up to one unit. A longer gap is usually a garbage
+     * collection or a busy machine, which must not make a short query look expensive.
+     */
+    private static void charge(CoreTicket ticket, long nowNanos) {
+        ticket.account.addCpuNanos(Math.min(nowNanos - ticket.renewedAtNanos, PRIORITY_UNIT_NANOS));
     }
 }

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  * Slows a long query down while the machine has too few cores. The operating system gives a query
  * thread the same priority as the garbage collector, replication and writes. If a thread had to
  * wait for a core during its time slice, so did they. The thread then sleeps for a multiple of that
- * wait. This also works if the competing threads belong to another pool or another process.
+ * wait. The {@link CoreScheduler} cannot do this, because it sees neither those threads nor other
+ * processes.
  *
  * <p>Lower thread priorities are no alternative: on Linux, each thread that a query starts, such as
  * a carrier of virtual threads, would inherit them for good.
@@ -68,7 +69,7 @@ public final class StarvationBackoff {
         sleep(pauseNanos(System.nanoTime() - startNanos, cpuNanos, queryNanos));
     }
 
-    /** The schedulers unpark their threads, so one call of {@code parkNanos} can return early. */
+    /** The scheduler unparks its threads, so one call of {@code parkNanos} can return early. */
     static void sleep(long nanos) {
         long end = System.nanoTime() + nanos;
         for (long left = nanos;

@@ -1,37 +1,33 @@
 package io.lynse.compute;
 
-import io.lynse.model.QueryControl;
+/**
+ * The ticket of one piece of work in a {@link ComputePool}. A task has no thread until it first
+ * gets a core. Tasks have the highest rank, so a burst of new log queries does not queue ahead of a
+ * search or of a write's filter.
+ */
+final class Task extends CoreTicket {
 
-import org.jspecify.annotations.Nullable;
-
-/** The scheduling state of one piece of work. */
-final class Task {
-
+    final TaskQueue queue;
     final PooledWork work;
 
     /** The object that was submitted, which identifies the task in the queue. */
     final Runnable submitted;
 
-    /** Accumulates the CPU time. Work that belongs to no query has an account of its own. */
-    final QueryControl account;
-
     /** Whether the task runs on its caller's thread, where it cannot pause. */
     final boolean isOnCaller;
 
-    // The scheduler sets these under its lock.
-    volatile boolean hasCore;
+    // Guarded by the scheduler.
     boolean isStarted;
-
-    volatile @Nullable Thread thread;
 
     // Only the task's own thread uses these.
     long sliceStartNanos;
     long sliceStartCpuNanos;
 
-    Task(PooledWork work, Runnable submitted, boolean isOnCaller) {
+    Task(TaskQueue queue, PooledWork work, Runnable submitted, boolean isOnCaller) {
+        super(queue.scheduler.queries, work.query(), Long.MAX_VALUE);
+        this.queue = queue;
         this.work = work;
         this.submitted = submitted;
         this.isOnCaller = isOnCaller;
-        account = work.query() == QueryControl.NONE ? new QueryControl() : work.query();
     }
 }

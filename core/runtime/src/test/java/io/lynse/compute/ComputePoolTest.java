@@ -33,7 +33,7 @@ class ComputePoolTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final ComputePool pool =
-            new ComputePool("lynse-compute-", 1, 4, nanos::get, nanos::get);
+            new ComputePool("lynse-compute-", new CoreScheduler(1), 4, nanos::get, nanos::get);
 
     @AfterEach
     void close() {
@@ -55,10 +55,22 @@ class ComputePoolTest {
     }
 
     @Test
-    void usesThePoolForAWhileAfterASlowShortTask() {
-        invokeShort(() -> nanos.addAndGet(ComputePool.SHORT_TIME_MAX.toNanos() + 1));
+    void anOccasionalSlowTaskSendsNoOtherToThePool() {
+        for (int round = 0; round < 20; round++) {
+            invokeShort(() -> nanos.addAndGet(ComputePool.SHORT_TIME_MAX.toNanos() + 1));
+            for (int i = 0; i < 9; i++) {
+                assertThat(invokeShort(Thread::currentThread)).isSameAs(Thread.currentThread());
+            }
+        }
+    }
 
-        for (int i = 0; i < ComputePool.POOLED_AFTER_SLOW; i++) {
+    @Test
+    void usesThePoolForAWhileAfterManySlowShortTasks() {
+        for (int i = 0; i < 20; i++) {
+            invokeShort(() -> nanos.addAndGet(ComputePool.SHORT_TIME_MAX.toNanos() + 1));
+        }
+
+        for (int i = 0; i < ComputePool.SLOW_SCORE_LIMIT; i++) {
             assertThat(invokeShort(Thread::currentThread)).isNotSameAs(Thread.currentThread());
         }
         assertThat(invokeShort(Thread::currentThread)).isSameAs(Thread.currentThread());

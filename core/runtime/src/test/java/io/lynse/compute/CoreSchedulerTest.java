@@ -1,86 +1,224 @@
 package io.lynse.compute;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
 import io.lynse.model.QueryControl;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
+@Timeout(60)
 class CoreSchedulerTest {
+    private final AtomicLong clock = new AtomicLong();
+    private final CoreScheduler scheduler = new CoreScheduler(1, clock::get);
+    private final List<String> order = new CopyOnWriteArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
 
-    private static final long SLICE_NANOS = 10;
-
-    private final CoreScheduler scheduler = new CoreScheduler(1, 100, 2, SLICE_NANOS);
-
-    @Test
-    void favorsTheQueryWithTheLeastCpuTime() {
-        Task running = task(0, null);
-        Task medium = task(2, null);
-        List.of(running, task(9, null), medium, task(5, null)).forEach(scheduler::submit);
-
-        assertThat(scheduler.finish(running)).isSameAs(medium);
+    private CoreTicket running() {
+        CoreTicket ticket = scheduler.newQuery(QueryControl.NONE);
+        assertThat(scheduler.tryAcquire(ticket)).isTrue();
+        return ticket;
     }
 
-    @Test
-    void smallQueriesDoNotStarveALongOne() {
-        Task running = task(0, null);
-        Task expensive = task(1_000, null);
-        List.of(running, expensive).forEach(scheduler::submit);
-
-        for (int i = 0; i < 4 && running != expensive; i++) {
-            scheduler.submit(task(0, null));
-            running = Objects.requireNonNull(scheduler.finish(running));
+    private CoreTicket afterUnits(int count) {
+        CoreTicket ticket = running();
+        for (int unit = 0; unit < count; unit++) {
+            clock.addAndGet(CoreScheduler.PRIORITY_UNIT_NANOS);
+            scheduler.renew(ticket);
         }
+        scheduler.release(ticket);
+        return ticket;
+    }
 
-        assertThat(running).isSameAs(expensive);
+    private void enqueue(String name, CoreTicket ticket) {
+        int before = scheduler.waitingCount();
+        Runnable turn =
+                () -> {
+                    scheduler.acquire(ticket, () -> {});
+                    order.add(name);
+                    scheduler.release(ticket);
+                };
+        threads.add(Thread.ofPlatform().daemon().start(turn));
+        while (scheduler.waitingCount() == before) LockSupport.parkNanos(100_000);
+    }
+
+    private List<String> finishedOrder() throws InterruptedException {
+        for (Thread thread : threads) thread.join();
+        return order;
     }
 
     @Test
-    void startsNoTaskBeyondTheThreadLimit() {
-        Task first = task(9, null);
-        Task second = task(5, null);
-        Task third = task(0, null);
-        List.of(first, second).forEach(scheduler::submit);
-        assertThat(scheduler.pause(first)).isSameAs(second);
-        scheduler.submit(third);
+    void theQueryWithTheLeastTimeRunsFirstAndTheNewestBreaksATie() throws InterruptedException {
+        List<CoreTicket> tickets =
+                List.of(afterUnits(9), afterUnits(2), afterUnits(0), afterUnits(0));
+        CoreTicket holder = running();
+        for (int i = 0; i < tickets.size(); i++) enqueue("q" + i, tickets.get(i));
 
-        assertThat(scheduler.pause(second)).isNull();
-        assertThat(third.isStarted).isFalse();
-        scheduler.finish(second);
-        scheduler.finish(first);
-        assertThat(third.hasCore).isTrue();
+        scheduler.release(holder);
+
+        assertThat(finishedOrder()).containsExactly("q3", "q2", "q1", "q0");
     }
 
     @Test
-    void aBatchDoesNotPauseForTheNextBatch() {
-        Task running = task(9, "vectors");
-        Task other = task(0, "other vectors");
-        List.of(running, task(0, "vectors")).forEach(scheduler::submit);
+    void aLongPauseOfTheProcessDoesNotMakeAShortQueryExpensive() throws InterruptedException {
+        CoreTicket paused = running();
+        clock.addAndGet(300 * CoreScheduler.SLICE_NANOS);
+        scheduler.release(paused);
+        CoreTicket expensive = afterUnits(3);
+        CoreTicket holder = running();
+        enqueue("expensive", expensive);
+        enqueue("paused", paused);
 
-        assertThat(scheduler.pause(running)).isNull();
-        assertThat(running.hasCore).isTrue();
+        scheduler.release(holder);
 
-        scheduler.submit(other);
-        assertThat(scheduler.pause(running)).isSameAs(other);
+        assertThat(finishedOrder()).containsExactly("paused", "expensive");
     }
 
-    private record Work(QueryControl query, @Nullable Object batchKey) implements PooledWork {
-        @Override
-        public void run() {}
+    @Test
+    void aThreadWhoseLeaseExpiresBeforeItWakesUpStillRuns() {
+        CoreTicket holder = running();
+        CoreTicket late = scheduler.newQuery(QueryControl.NONE);
+        var checks = new AtomicLong();
 
-        @Override
-        public boolean isAbandoned() {
-            return false;
+        scheduler.acquire(
+                late,
+                () -> {
+                    assertThat(checks.incrementAndGet()).as("checks while waiting").isOne();
+                    scheduler.release(holder);
+                    clock.addAndGet(2 * CoreScheduler.LEASE_NANOS);
+                    CoreTicket next = scheduler.newQuery(QueryControl.NONE);
+                    scheduler.acquire(next, () -> {});
+                    scheduler.release(next);
+                });
+
+        assertThat(checks).hasValue(1);
+        assertThat(scheduler.renew(late)).isTrue();
+    }
+
+    @Test
+    void shortQueriesDoNotStarveALongOne() throws InterruptedException {
+        CoreTicket longQuery = afterUnits(100);
+        CoreTicket holder = running();
+        enqueue("long", longQuery);
+        for (int i = 0; i < 8; i++) enqueue("short", scheduler.newQuery(QueryControl.NONE));
+
+        scheduler.release(holder);
+
+        assertThat(finishedOrder().indexOf("long")).isEqualTo(3);
+    }
+
+    @Test
+    void aThreadMustYieldAfterItsSliceOnlyIfAnotherWaits() throws InterruptedException {
+        CoreTicket holder = running();
+        clock.addAndGet(CoreScheduler.SLICE_NANOS);
+        assertThat(scheduler.renew(holder)).isTrue();
+
+        enqueue("other", scheduler.newQuery(QueryControl.NONE));
+
+        assertThat(scheduler.renew(holder)).isFalse();
+        scheduler.acquire(holder, () -> {});
+        assertThat(finishedOrder()).containsExactly("other");
+    }
+
+    @Test
+    void aBlockedThreadLosesItsCore() throws InterruptedException {
+        CoreTicket blocked = running();
+        enqueue("other", scheduler.newQuery(QueryControl.NONE));
+
+        clock.addAndGet(CoreScheduler.LEASE_NANOS + 1);
+
+        assertThat(finishedOrder()).containsExactly("other");
+        assertThat(blocked.hasCore()).isFalse();
+    }
+
+    @Test
+    void queriesAndBuildsTakeTheirShareAtOnceAndTheBorrowerPauses() {
+        for (boolean buildBorrows : List.of(true, false)) {
+            var twoCores = new CoreScheduler(2, clock::get);
+            CoreTicket build = twoCores.newBuildThread();
+            CoreTicket query = twoCores.newQuery(QueryControl.NONE);
+            CoreTicket first = buildBorrows ? build : query;
+            CoreTicket late = buildBorrows ? query : build;
+            CoreTicket borrower = first.sibling();
+            assertThat(List.of(first, borrower, late)).allMatch(twoCores::tryAcquire);
+            assertThat(twoCores.tryAcquire(late.sibling())).isFalse();
+
+            clock.addAndGet(CoreScheduler.SLICE_NANOS);
+            assertThat(twoCores.renew(late)).isTrue();
+            assertThat(twoCores.renew(borrower)).isFalse();
+            twoCores.release(borrower);
+            assertThat(twoCores.renew(first)).isTrue();
+            assertThat(twoCores.tryAcquire(borrower)).isFalse();
+
+            twoCores.release(late);
+            assertThat(twoCores.tryAcquire(borrower)).isTrue();
         }
     }
 
-    private static Task task(int usedSlices, @Nullable Object batchKey) {
-        var work = new Work(new QueryControl(), batchKey);
-        work.query().addCpuNanos(usedSlices * SLICE_NANOS);
-        return new Task(work, work, false);
+    @Test
+    void aQueryOnTheOnlyCoreDoesNotBlockABuild() {
+        running();
+
+        assertThat(scheduler.tryAcquire(scheduler.newBuildThread())).isTrue();
+    }
+
+    @Test
+    void poolsAndLogQueriesShareTheCoresAndPoolTasksWinATie() throws InterruptedException {
+        try (var vectors = new ComputePool("vectors-", scheduler, 1);
+                var qdrant = new ComputePool("qdrant-", scheduler, 1)) {
+            CoreTicket holder = running();
+            enqueue("log", scheduler.newQuery(QueryControl.NONE));
+            vectors.execute(() -> order.add(Thread.currentThread().getName()));
+            qdrant.execute(() -> order.add(Thread.currentThread().getName()));
+            assertThat(scheduler.waitingCount()).isEqualTo(3);
+
+            scheduler.release(holder);
+
+            assertThat(finishedOrder()).containsExactly("vectors-0", "qdrant-0", "log");
+        }
+    }
+
+    @Test
+    void aQueryThatWaitsForAPoolTaskLosesItsCoreToThatTask() {
+        try (var pool = new ComputePool("vectors-", scheduler, 1)) {
+            CoreTicket caller = running();
+            Deadline deadline = Deadline.after(Duration.ofSeconds(50));
+            var callerHadCore =
+                    CompletableFuture.supplyAsync(
+                            () -> pool.invoke(RequestMemory.unbounded(), deadline, caller::hasCore),
+                            Thread::startVirtualThread);
+            while (scheduler.waitingCount() == 0) LockSupport.parkNanos(100_000);
+
+            clock.addAndGet(CoreScheduler.LEASE_NANOS + 1);
+
+            assertThat(callerHadCore.join()).isFalse();
+        }
+    }
+
+    @Test
+    void aWaitEndsWithItsQuery() {
+        CoreTicket holder = running();
+        Runnable timedOut =
+                () -> {
+                    throw new CancellationException();
+                };
+
+        assertThatThrownBy(() -> scheduler.acquire(scheduler.newQuery(QueryControl.NONE), timedOut))
+                .isInstanceOf(CancellationException.class);
+
+        assertThat(scheduler.waitingCount()).isZero();
+        assertThat(holder.hasCore()).isTrue();
     }
 }

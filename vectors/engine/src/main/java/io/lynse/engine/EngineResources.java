@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.compute.ComputePool;
+import io.lynse.compute.CoreScheduler;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
@@ -88,8 +89,7 @@ public final class EngineResources implements AutoCloseable {
                         FLUSH_THREADS,
                         observer);
         searchPool =
-                new ComputePool(
-                        "lynse-compute-", settings.searchThreads(), settings.searchQueueMax());
+                new ComputePool("lynse-compute-", scheduler(settings), settings.searchQueueMax());
         quantizedVectors =
                 new QuantizedVectorCache(
                         settings.kernels()
@@ -105,6 +105,14 @@ public final class EngineResources implements AutoCloseable {
         namedVectors =
                 new NamedVectorSearcher(
                         searchPool, searcher, segmentIndexes, quantizedVectors, approximateIndexes);
+    }
+
+    /** A server uses all cores. Only an embedded engine can set another number of threads. */
+    private static CoreScheduler scheduler(EngineSettings settings) {
+        CoreScheduler shared = CoreScheduler.ofThisProcess();
+        return settings.searchThreads() == shared.cores()
+                ? shared
+                : new CoreScheduler(settings.searchThreads());
     }
 
     private static ScanKernels kernels(EngineSettings settings) {

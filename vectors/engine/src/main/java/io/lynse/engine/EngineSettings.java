@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.compute.CoreScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.memory.MemoryPlan;
@@ -146,7 +147,7 @@ public record EngineSettings(
         private Duration queueWait = Duration.ofSeconds(5);
         private Duration checkpointInterval = Duration.ofSeconds(30);
         private long checkpointLogBytes = 512 * MIB;
-        private int searchThreads = Runtime.getRuntime().availableProcessors();
+        private int searchThreads = CoreScheduler.ofThisProcess().cores();
         private int searchQueueMax = 1024;
         private QuantizationSettings quantization = QuantizationSettings.defaults();
         private IndexMemory indexMemory = IndexMemory.defaults();

@@ -1,6 +1,7 @@
 package io.lynse.qdrant.model;
 
 import io.lynse.compute.ComputePool;
+import io.lynse.compute.CoreScheduler;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,7 +18,7 @@ public final class Computations {
 
     /** One pool serves the process, like its cores. It has no threads until work is long. */
     private static final ComputePool POOL =
-            new ComputePool("lynse-qdrant-", Runtime.getRuntime().availableProcessors(), QUEUE_MAX);
+            new ComputePool("lynse-qdrant-", CoreScheduler.ofThisProcess(), QUEUE_MAX);
 
     private Computations() {}
 

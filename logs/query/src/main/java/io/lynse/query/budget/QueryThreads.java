@@ -1,5 +1,7 @@
 package io.lynse.query.budget;
 
+import io.lynse.compute.CoreScheduler;
+import io.lynse.compute.CoreTicket;
 import io.lynse.error.LynseError;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
@@ -25,7 +27,7 @@ import java.util.function.Supplier;
  *
  * <p>Virtual threads are not time-sliced, so a query that computed on one would block health checks
  * and writes. Each running request has a thread of its own here, so it can pause in the middle of a
- * row. The {@link CoreLeases} lets one thread per core compute.
+ * row. The {@link CoreScheduler} lets one thread per core compute.
  */
 public final class QueryThreads {
     /** The admission of queries and shard requests normally keeps the number far below this. */
@@ -44,8 +46,7 @@ public final class QueryThreads {
             new MemoryBudget(
                     "of log queries", MemoryPool.ofThisProcess().open(MemoryUse.QUERY_PARSING));
 
-    static final CoreLeases SCHEDULER =
-            new CoreLeases(Runtime.getRuntime().availableProcessors(), System::nanoTime);
+    static final CoreScheduler SCHEDULER = CoreScheduler.ofThisProcess();
 
     private static final AtomicInteger THREAD_NUMBERS = new AtomicInteger();
     private static final AtomicInteger BUSY_THREADS = new AtomicInteger();
@@ -74,7 +75,7 @@ public final class QueryThreads {
     public static <T> T call(QueryBudget budget, Supplier<T> part) {
         QueryWork outer = QueryWork.current();
         if (outer != null) return new QueryWork(budget, outer.ticket()).run(part);
-        CoreLeases.Ticket ticket = SCHEDULER.newQuery(budget.deadline().control());
+        CoreTicket ticket = SCHEDULER.newQuery(budget.deadline().control());
         CompletableFuture<T> result = start(budget, ticket, part);
         if (result == null) throw exhausted();
         return await(result, budget);
@@ -101,7 +102,7 @@ public final class QueryThreads {
      */
     public static boolean tryFork(boolean waitsForCore, Runnable task) {
         QueryWork work = QueryWork.required();
-        CoreLeases.Ticket ticket = work.ticket().sibling();
+        CoreTicket ticket = work.ticket().sibling();
         if (BUSY_THREADS.get() >= THREADS_FOR_FORKS_MAX) return false;
         if (!SCHEDULER.tryAcquire(ticket) && !waitsForCore) return false;
         return start(work.budget(), ticket, withoutResult(task)) != null;
@@ -120,9 +121,9 @@ public final class QueryThreads {
         return end;
     }
 
-    /** Returns whether a query thread waits for a core. */
+    /** Returns whether the queries of this process want more cores than they may use. */
     public static boolean isContended() {
-        return SCHEDULER.waitingThreads() > 0;
+        return SCHEDULER.isContended();
     }
 
     private static Supplier<Boolean> withoutResult(Runnable task) {
@@ -134,7 +135,7 @@ public final class QueryThreads {
 
     /** Returns null if all threads are busy. */
     private static <T> @Nullable CompletableFuture<T> start(
-            QueryBudget budget, CoreLeases.Ticket ticket, Supplier<T> part) {
+            QueryBudget budget, CoreTicket ticket, Supplier<T> part) {
         var result = new CompletableFuture<T>();
         try {
             POOL.execute(
@@ -152,8 +153,7 @@ public final class QueryThreads {
         }
     }
 
-    private static <T> T runAndRelease(
-            QueryBudget budget, CoreLeases.Ticket ticket, Supplier<T> part) {
+    private static <T> T runAndRelease(QueryBudget budget, CoreTicket ticket, Supplier<T> part) {
         BUSY_THREADS.incrementAndGet();
         try {
             return new QueryWork(budget, ticket).run(part);

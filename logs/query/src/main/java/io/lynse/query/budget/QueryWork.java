@@ -1,5 +1,6 @@
 package io.lynse.query.budget;
 
+import io.lynse.compute.CoreTicket;
 import io.lynse.compute.StarvationBackoff;
 import io.lynse.query.api.QueryException;
 
@@ -47,7 +48,7 @@ public final class QueryWork {
     }
 
     private final QueryBudget budget;
-    private final CoreLeases.Ticket ticket;
+    private final CoreTicket ticket;
     private final StarvationBackoff backoff = new StarvationBackoff();
     private @Nullable Scan scan;
     private long stepsLeft = CHECKPOINT_STEPS;
@@ -63,7 +64,7 @@ public final class QueryWork {
     private long chunkBytes;
     private int refusedPauses;
 
-    QueryWork(QueryBudget budget, CoreLeases.Ticket ticket) {
+    QueryWork(QueryBudget budget, CoreTicket ticket) {
         this.budget = budget;
         this.ticket = ticket;
     }
@@ -82,7 +83,7 @@ public final class QueryWork {
         return budget;
     }
 
-    CoreLeases.Ticket ticket() {
+    CoreTicket ticket() {
         return ticket;
     }
 

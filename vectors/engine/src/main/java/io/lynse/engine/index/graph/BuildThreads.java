@@ -1,5 +1,8 @@
 package io.lynse.engine.index.graph;
 
+import io.lynse.compute.CoreScheduler;
+import io.lynse.compute.CoreTicket;
+
 import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The threads of one build, including the caller's, each with its own worker. They belong to no
- * pool of the node, so a build never makes a request wait in a queue.
+ * The threads of one build, including the caller's, each with its own worker. A thread runs its
+ * steps on a core from the builds' share of the {@link CoreScheduler}, and pauses only between
+ * steps.
  *
  * @param <W> the state of one thread, such as a {@link NodeLinker}
  */
@@ -95,15 +99,22 @@ final class BuildThreads<W> implements AutoCloseable {
             Step<W> step,
             AtomicLong next,
             AtomicReference<@Nullable Throwable> failure) {
+        CoreScheduler scheduler = CoreScheduler.ofThisProcess();
+        CoreTicket ticket = scheduler.newBuildThread();
         try {
-            for (long index = next.getAndIncrement();
-                    index < steps && failure.get() == null;
-                    index = next.getAndIncrement()) {
+            while (next.get() < steps && failure.get() == null) {
+                // A thread waits before it takes a step, so the running threads can finish all
+                // steps.
+                if (!scheduler.renew(ticket)) scheduler.acquire(ticket, () -> {});
+                long index = next.getAndIncrement();
+                if (index >= steps) return;
                 checkAborted.run();
                 step.run(worker, (int) index);
             }
         } catch (IOException | RuntimeException | Error thrown) {
             failure.compareAndSet(null, thrown);
+        } finally {
+            scheduler.release(ticket);
         }
     }
 }
