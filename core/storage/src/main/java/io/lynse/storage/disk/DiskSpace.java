@@ -2,6 +2,7 @@ package io.lynse.storage.disk;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -21,9 +22,13 @@ public interface DiskSpace {
      * the first query.
      */
     static DiskSpace of(Path directory) {
+        boolean local = directory.getFileSystem().equals(FileSystems.getDefault());
         return new DiskSpace() {
             @Override
             public long freeBytes() {
+                // A FileStore parses the mount table. Only it can distinguish 0 from an error.
+                long bytes = local ? directory.toFile().getUsableSpace() : 0;
+                if (bytes > 0) return bytes;
                 try {
                     return Files.getFileStore(directory).getUsableSpace();
                 } catch (IOException failure) {
@@ -33,6 +38,8 @@ public interface DiskSpace {
 
             @Override
             public long totalBytes() {
+                long bytes = local ? directory.toFile().getTotalSpace() : 0;
+                if (bytes > 0) return bytes;
                 try {
                     return Files.getFileStore(directory).getTotalSpace();
                 } catch (IOException failure) {
