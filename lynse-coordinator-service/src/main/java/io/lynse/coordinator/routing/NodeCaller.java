@@ -31,7 +31,7 @@ final class NodeCaller implements AutoCloseable {
 
     /**
      * A call that takes longer may have reached a hung node. The node is then reported for an early
-     * probe, and again at this interval.
+     * probe, unless it completes other calls.
      */
     private static final Duration SLOW_CALL_THRESHOLD = Duration.ofMillis(300);
 
@@ -158,15 +158,16 @@ final class NodeCaller implements AutoCloseable {
     }
 
     private void watchCalls() {
-        ClusterImage image = authority.image();
         Deadline nextSlowCheck = Deadline.after(SLOW_CALL_THRESHOLD);
         while (!Thread.currentThread().isInterrupted()) {
-            image = authority.awaitNewer(image, Deadline.after(CHECK_INTERVAL));
+            inFlight.awaitAny();
+            ClusterImage image = authority.image();
             inFlight.cancelIf(this::shouldCancel);
-            if (!nextSlowCheck.passed()) continue;
-            inFlight.nodesWithCallsOlderThan(SLOW_CALL_THRESHOLD)
-                    .forEach(failureReports::reportNode);
-            nextSlowCheck = Deadline.after(SLOW_CALL_THRESHOLD);
+            if (nextSlowCheck.passed()) {
+                inFlight.takeStalledNodes(SLOW_CALL_THRESHOLD).forEach(failureReports::reportNode);
+                nextSlowCheck = Deadline.after(SLOW_CALL_THRESHOLD);
+            }
+            authority.awaitNewer(image, Deadline.after(CHECK_INTERVAL));
         }
     }
 

@@ -5,12 +5,15 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.QueryControl;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Tracks in-flight calls, so that they can be cancelled when no response will come. A hung process
@@ -21,12 +24,16 @@ public final class InFlightCalls {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
+    // The addresses at which a call has succeeded since the last check for stalled nodes.
+    private final Set<String> responded = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Thread waiter;
 
     /** One in-flight call, compared by identity. */
     private static final class InFlight {
         private final Call call;
         private final long startNanos = System.nanoTime();
         private final Context.CancellableContext context = Context.current().withCancellation();
+        private volatile boolean reported;
 
         InFlight(Call call) {
             this.call = call;
@@ -65,6 +72,8 @@ public final class InFlightCalls {
         var entry = new InFlight(call);
         Context previous = entry.context.attach();
         inFlight.add(entry);
+        Thread waiting = waiter;
+        if (waiting != null) LockSupport.unpark(waiting);
         try (var _ = query.onCancel(() -> entry.context.cancel(null))) {
             if (shouldCancel.test(call)) {
                 throw new LynseException(
@@ -74,23 +83,41 @@ public final class InFlightCalls {
                                         + " the right target",
                                 RETRY_AFTER));
             }
-            return work.get();
+            T result = work.get();
+            responded.add(call.uri());
+            return result;
         } finally {
             inFlight.remove(entry);
             entry.context.detachAndCancel(previous, null);
         }
     }
 
+    /** Blocks until a call is in flight, or the thread is interrupted. Only one thread may wait. */
+    public void awaitAny() {
+        waiter = Thread.currentThread();
+        while (inFlight.isEmpty() && !Thread.currentThread().isInterrupted())
+            LockSupport.park(this);
+        waiter = null;
+    }
+
     /**
-     * Returns the addresses of the nodes that have had a normally short call in flight for at least
-     * this long.
+     * Returns the addresses of the nodes that may be hung: a normally short call has been in flight
+     * for at least this long, and no call has succeeded since the previous check. Each call is
+     * reported once.
      */
-    public Set<String> nodesWithCallsOlderThan(Duration time) {
+    public Set<String> takeStalledNodes(Duration time) {
         long since = System.nanoTime() - time.toNanos();
-        return inFlight.stream()
-                .filter(entry -> !entry.call.longRunning() && entry.startNanos - since <= 0)
-                .map(entry -> entry.call.uri())
-                .collect(Collectors.toSet());
+        var stalled = new HashSet<String>();
+        for (InFlight entry : inFlight) {
+            if (entry.reported
+                    || entry.call.longRunning()
+                    || entry.startNanos - since > 0
+                    || responded.contains(entry.call.uri())) continue;
+            entry.reported = true;
+            stalled.add(entry.call.uri());
+        }
+        responded.clear();
+        return stalled;
     }
 
     /** Cancels the calls that match. */
