@@ -18,6 +18,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -70,6 +71,8 @@ final class GroupMonitor {
     private final Consumer<GroupStatus> statusListener;
     private final List<MemberImage> dueProbes = new ArrayList<>();
     private boolean binding;
+    private final Deadline formationEnd = Deadline.after(CREATION_TIMEOUT);
+    private boolean formed;
     // By address: when the first probe failed, for a member that has never responded.
     private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
     // By address: since when a node has responded without being bound.
@@ -129,12 +132,34 @@ final class GroupMonitor {
     }
 
     /**
-     * Removes and returns the probes to send now. While members are being bound, the probes wait
-     * for the last binding or the next round, because a member must fsync each assignment that it
-     * receives.
+     * Returns whether due probes should wait, at most for the next round. A member must fsync each
+     * assignment that it receives, so the leader completes its bindings first. During a formation,
+     * a standby leaves the delivery of the many assignments to the leader.
      */
+    private boolean holdsProbes() {
+        return binding || (!formed && context.leadership().heldLease().isEmpty());
+    }
+
+    /** A formation lasts while new equal nodes bring their first replicas in sync. */
+    private void updateFormed() {
+        if (formed) return;
+        ClusterImage image = context.authority().image();
+        var groups = image.groups().values();
+        formed =
+                formationEnd.passed()
+                        || image.topology() == null
+                        || groups.stream()
+                                .anyMatch(
+                                        group ->
+                                                group.epoch().value() > 1
+                                                        || !group.floorLsn().equals(Lsn.NONE))
+                        || groups.stream()
+                                .allMatch(group -> group.activeMembers().equals(group.members()));
+    }
+
+    /** Removes and returns the probes to send now. */
     List<NodeProbe.Request> takeProbes(boolean roundStarted) {
-        if (dueProbes.isEmpty() || (binding && !roundStarted)) return List.of();
+        if (dueProbes.isEmpty() || (!roundStarted && holdsProbes())) return List.of();
         ClusterImage image = context.authority().image();
         ShardGroupImage group = image.group(id);
         var assignment =
@@ -193,6 +218,7 @@ final class GroupMonitor {
     private void handle(GroupMonitorCore.Event event, @Nullable CompletedProbe probed, long now) {
         ShardGroupImage group = context.authority().image().group(id);
         Optional<LeaseEpoch> lease = context.leadership().heldLease();
+        updateFormed();
         var actions = core.onEvent(event, group, lease, now);
         if (probed != null) {
             NodeStatus nodeStatus =
@@ -269,8 +295,8 @@ final class GroupMonitor {
     }
 
     /**
-     * Returns whether a hosted member that has never responded may still be opening. The failure
-     * counts for its circuit breaker in either case.
+     * Returns whether a silent hosted member may still be opening, or running cold code during a
+     * formation. The failure counts for its circuit breaker in either case.
      */
     private boolean isStarting(CompletedProbe probed, long now) {
         String uri = probed.member().uri();
@@ -283,7 +309,9 @@ final class GroupMonitor {
                     : waitedNanos < CREATION_TIMEOUT.toNanos()) return true;
         }
         awaitedSinceNanos.remove(uri);
-        return false;
+        return probed.result() instanceof ProbeResult.Unresponsive
+                && !core.isUnhealthy(uri)
+                && !formed;
     }
 
     private CoordinatorPeers.Message monitorEvent(GroupMonitorCore.Event event) {

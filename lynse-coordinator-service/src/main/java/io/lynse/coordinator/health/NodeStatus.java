@@ -124,7 +124,7 @@ public record NodeStatus(
         return new NodeStatus(member, NodeState.HEALTHY, report.problem(), breakerOpen, report, "");
     }
 
-    /** Returns this status for a member that has never responded, and may still be opening. */
+    /** Returns this status for a member that may still be starting. */
     public NodeStatus asUnknown() {
         return new NodeStatus(member, NodeState.UNKNOWN, reason, breakerOpen);
     }

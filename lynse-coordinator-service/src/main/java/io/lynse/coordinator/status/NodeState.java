@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The state of a shard node, as determined by the coordinator's latest probe. */
 public enum NodeState {
-    /** The node has not been probed yet, or is a hosted member that may still be opening. */
+    /** The node has not been probed yet, or is a hosted member that may still be starting. */
     UNKNOWN,
     /** The expected member responded. */
     HEALTHY,
