@@ -45,7 +45,7 @@ public record HostImage(
 
     /** Returns whether the URI names a member on this host. */
     public boolean hosts(String memberUri) {
-        return memberUri.startsWith(uri + "/");
+        return memberUri.startsWith(uri) && memberUri.startsWith("/", uri.length());
     }
 
     public HostImage withDraining(boolean next) {

@@ -5,6 +5,8 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -48,8 +50,7 @@ public record ShardGroupImage(
 
     /** Returns all members, starting with the primary. */
     public List<MemberImage> members() {
-        return Stream.concat(Stream.of(primary), replicas.stream().map(ReplicaImage::member))
-                .toList();
+        return members(false);
     }
 
     /**
@@ -57,12 +58,18 @@ public record ShardGroupImage(
      * acknowledged write.
      */
     public List<MemberImage> activeMembers() {
-        return Stream.concat(
-                        Stream.of(primary),
-                        replicas.stream()
-                                .filter(replica -> replica.state() == ReplicaState.ACTIVE)
-                                .map(ReplicaImage::member))
-                .toList();
+        return members(true);
+    }
+
+    // Every request and probe needs these lists, and a stream costs many times as much.
+    private List<MemberImage> members(boolean activeOnly) {
+        var members = new ArrayList<MemberImage>(replicas.size() + 1);
+        members.add(primary);
+        for (ReplicaImage replica : replicas) {
+            if (!activeOnly || replica.state() == ReplicaState.ACTIVE)
+                members.add(replica.member());
+        }
+        return Collections.unmodifiableList(members);
     }
 
     /**

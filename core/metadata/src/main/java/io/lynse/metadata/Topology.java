@@ -68,9 +68,10 @@ public record Topology(
 
     /** Returns the host that runs a member. A host's own URI also finds that host. */
     public Optional<HostImage> hostOf(String memberUri) {
-        return hosts.values().stream()
-                .filter(host -> host.hosts(memberUri) || host.uri().equals(memberUri))
-                .findFirst();
+        for (HostImage host : hosts.values()) {
+            if (host.hosts(memberUri) || host.uri().equals(memberUri)) return Optional.of(host);
+        }
+        return Optional.empty();
     }
 
     /** Returns the hosts that have a role, sorted by name. */

@@ -17,7 +17,7 @@ import java.time.Duration;
  * coordinator runs a recorder, whether or not it is the leader.
  */
 public final class EventRecorder implements AutoCloseable {
-    private static final Duration HEALTH_INTERVAL = Duration.ofMillis(500);
+    private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
     private final ClusterHealth health;
@@ -28,6 +28,7 @@ public final class EventRecorder implements AutoCloseable {
 
     // After the start, only the recorder's thread uses these fields.
     private ClusterImage image;
+    private Deadline nextHealthCheck = Deadline.after(Duration.ZERO);
     private HealthEvents healthEvents = HealthEvents.INITIAL;
 
     /**
@@ -53,11 +54,17 @@ public final class EventRecorder implements AutoCloseable {
 
     private void recordNextChange() {
         ClusterImage previous = image;
-        image = authority.awaitChange(previous, Deadline.after(HEALTH_INTERVAL));
-        recordChangesSince(previous);
+        image = authority.awaitChange(previous, nextHealthCheck);
+        // Lease renewals and announcements cause no event.
+        boolean changed =
+                image.metaEpoch() != previous.metaEpoch()
+                        || !image.lease().epoch().equals(previous.lease().epoch());
+        if (changed || nextHealthCheck.passed()) recordHealth();
+        if (changed) ImageEvents.between(previous, image).forEach(history::add);
     }
 
-    private void recordChangesSince(ClusterImage previous) {
+    private void recordHealth() {
+        nextHealthCheck = Deadline.after(HEALTH_INTERVAL);
         var snapshot =
                 HealthSnapshot.of(
                         image,
@@ -66,7 +73,6 @@ public final class EventRecorder implements AutoCloseable {
                         authority.quorumHealth().hasQuorum());
         healthEvents = healthEvents.next(snapshot, System.nanoTime());
         healthEvents.events().forEach(history::add);
-        ImageEvents.between(previous, image).forEach(history::add);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.task.PeriodicTask;
 
@@ -21,6 +22,9 @@ import java.util.stream.Collectors;
 public final class DepartedNodePruner implements AutoCloseable {
 
     /** Pruning repeats without a change, because a late probe can recreate an entry. */
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(10);
+
+    /** The pause after a change, in which running probes end. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
@@ -45,6 +49,7 @@ public final class DepartedNodePruner implements AutoCloseable {
         shards.removeIf(departed);
         health.removeNodesIf(departed);
         pruned = now;
+        authority.awaitNewer(now, Deadline.after(IDLE_WAIT));
     }
 
     /**

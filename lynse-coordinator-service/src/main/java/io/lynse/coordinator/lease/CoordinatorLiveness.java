@@ -160,6 +160,11 @@ final class CoordinatorLiveness {
         return true;
     }
 
+    /** Returns the nanoseconds until a standby must announce itself again. */
+    long nanosUntilAnnouncement(long now) {
+        return announcedAtNanos == null ? 0 : announcedAtNanos + leaseNanos / 3 - now;
+    }
+
     /**
      * Returns a command that removes one coordinator that is dead or has long been inactive, if
      * there is one.

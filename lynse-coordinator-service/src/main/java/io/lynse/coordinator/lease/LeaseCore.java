@@ -152,6 +152,19 @@ public final class LeaseCore {
         return Optional.of(command);
     }
 
+    /**
+     * Returns the nanoseconds until the own lease needs a renewal, or another lease expires. The
+     * result is not positive if a command may be due.
+     */
+    long nanosUntilDue(long now) {
+        if (heldLease(now).isPresent())
+            return Math.min(renewedAtNanos + settings.renewal().toNanos() - now, validUntil - now);
+        return activeLease(now)
+                .filter(lease -> !lease.holder().equals(self))
+                .map(lease -> settings.duration().toNanos() - lease.ageNanos())
+                .orElse(0L);
+    }
+
     /** Records that the command was accepted, with the resulting lease. */
     public void onAccepted(LeaseImage lease, long now) {
         Request sent = request;

@@ -33,7 +33,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LeaseElector.class);
 
-    /** The poll interval while the metadata does not change. */
+    /** The poll interval while there is no leader, or a command is overdue. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** How long startup waits for a leader. */
@@ -55,6 +55,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
     private final CoordinatorLiveness liveness;
     private @Nullable Command release; // proposed before any other command
     private boolean closing;
+    private boolean waiting; // the thread only waits for the metadata, so an interrupt is safe
     private LeaseImage.@Nullable Holder lastLeader;
     private Optional<LeaseEpoch> lastHeldLease = Optional.empty();
     private boolean duplicateLogged;
@@ -119,6 +120,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
             Command command = core.stepDown(nanos.getAsLong()).orElse(null);
             if (command == null) return;
             release = command;
+            wakeUp();
         }
         log.atWarn().addKeyValue("reason", reason).log("stepping down as the leader coordinator");
     }
@@ -180,9 +182,32 @@ public final class LeaseElector implements Leadership, AutoCloseable {
                 log.atError().setCause(unexpected).log("unexpected error in lease elector");
             }
             if (isClosing()) break;
-            authority.awaitChange(seen, Deadline.after(POLL_INTERVAL));
+            awaitWork(seen);
         }
         shutdownCommands().forEach(command -> propose(command, SHUTDOWN_PROPOSAL_TIMEOUT));
+    }
+
+    /** Waits until the metadata changes, a command is due, or {@link #wakeUp} is called. */
+    private void awaitWork(ClusterImage seen) {
+        long dueNanos;
+        synchronized (this) {
+            if (closing || release != null) return;
+            long now = nanos.getAsLong();
+            dueNanos = core.nanosUntilDue(now);
+            if (core.heldLease(now).isEmpty())
+                dueNanos = Math.min(dueNanos, liveness.nanosUntilAnnouncement(now));
+            waiting = true;
+        }
+        authority.awaitChange(
+                seen, Deadline.after(dueNanos > 0 ? Duration.ofNanos(dueNanos) : POLL_INTERVAL));
+        synchronized (this) {
+            waiting = false;
+            var _ = Thread.interrupted();
+        }
+    }
+
+    private synchronized void wakeUp() {
+        if (waiting) thread.interrupt();
     }
 
     /**
@@ -344,6 +369,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         synchronized (this) {
             if (closing) return;
             closing = true;
+            wakeUp();
             notifyAll();
         }
         try {

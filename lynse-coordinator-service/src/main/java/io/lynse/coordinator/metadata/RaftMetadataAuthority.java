@@ -77,6 +77,8 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private final AtomicLong proposals = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
+    // Not signalled by lease renewals and announcements, which occur several times per second.
+    private final Condition epochRaised = lock.newCondition();
     private final QuorumMonitor owners;
     private final RollbackDetector rollback;
     private volatile ImageFollower followed;
@@ -117,7 +119,8 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         this.owners = new QuorumMonitor(first.image().clusterId(), known, this::nodes, clients);
         this.threads =
                 List.of(
-                        Thread.ofVirtual().name("metadata-watch").start(this::follow),
+                        // The lease depends on the watch, which must not wait behind requests.
+                        Thread.ofPlatform().daemon().name("metadata-watch").start(this::follow),
                         Thread.ofVirtual().name("metadata-cache").start(this::runCacheWriter));
     }
 
@@ -136,7 +139,8 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
 
     @Override
     public ClusterImage awaitNewer(ClusterImage known, Deadline deadline) {
-        return await(now -> now.image().metaEpoch() > known.metaEpoch(), deadline).image();
+        return await(epochRaised, now -> now.image().metaEpoch() > known.metaEpoch(), deadline)
+                .image();
     }
 
     @Override
@@ -144,18 +148,18 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
             "ReferenceEquality") // comparing large images is costly, and every change creates a new
     // instance
     public ClusterImage awaitChange(ClusterImage known, Deadline deadline) {
-        return await(now -> now.image() != known, deadline).image();
+        return await(changed, now -> now.image() != known, deadline).image();
     }
 
     private interface ImageCondition {
         boolean test(ImageFollower now);
     }
 
-    private ImageFollower await(ImageCondition condition, Deadline deadline) {
+    private ImageFollower await(Condition signal, ImageCondition condition, Deadline deadline) {
         lock.lock();
         try {
             while (!condition.test(followed)) {
-                if (changed.awaitNanos(deadline.remainingNanos()) <= 0) break;
+                if (signal.awaitNanos(deadline.remainingNanos()) <= 0) break;
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -211,6 +215,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                         (owner, within) -> owner.propose(image().clusterId(), id, command, within));
         ImageFollower now =
                 await(
+                        changed,
                         image -> image.position() >= committed.position(),
                         deadline.atMost(WATCH_LAG_MAX));
         // The caller must get an image that includes its change.
@@ -407,6 +412,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         try {
             ImageFollower next = step.apply(followed);
             if (next != followed) {
+                if (next.image().metaEpoch() > image().metaEpoch()) epochRaised.signalAll();
                 followed = next;
                 changed.signalAll();
             }
@@ -422,7 +428,10 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
      */
     private void runCacheWriter() {
         while (!closed) {
-            await(now -> now.image().metaEpoch() > cachedEpoch, Deadline.after(WATCH_TIMEOUT));
+            await(
+                    epochRaised,
+                    now -> now.image().metaEpoch() > cachedEpoch,
+                    Deadline.after(WATCH_TIMEOUT));
             long start = System.nanoTime();
             writeCache();
             sleepNanos((System.nanoTime() - start) * CACHE_THROTTLE_FACTOR);

@@ -28,6 +28,10 @@ public final class PlacementLoop implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** The observations change at this interval, so an idle loop need not run more often. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration ACTION_TIMEOUT = Duration.ofSeconds(5);
 
     /** A failed switchover can block a group's writes, so it must not be repeated at once. */
@@ -39,7 +43,8 @@ public final class PlacementLoop implements AutoCloseable {
     private final SwitchoverService switchovers;
     private final MinActiveMembersService minimum;
     private final PeriodicTask task =
-            PeriodicTask.atFixedRate("lynse-placement", INTERVAL, this::runOnce);
+            new PeriodicTask("lynse-placement", this::pause, this::runOnce);
+    private volatile boolean idle;
 
     /** The end of the backoff of each failed action. Only the loop's thread accesses it. */
     private final Map<PlacementAction, Deadline> backoffs = new HashMap<>();
@@ -66,12 +71,22 @@ public final class PlacementLoop implements AutoCloseable {
         task.closeAndWait(ACTION_TIMEOUT);
     }
 
+    private Duration pause() {
+        return idle ? IDLE_INTERVAL : INTERVAL;
+    }
+
     private void runOnce() {
+        idle = true;
         backoffs.values().removeIf(Deadline::passed);
         if (!isLeader()) return;
         // A slow action makes the observations behind the remaining actions stale.
         Deadline freshUntil = Deadline.after(INTERVAL);
-        for (PlacementAction action : PlacementPolicy.decide(monitor.view())) {
+        PlacementView view = monitor.view();
+        idle =
+                view.image().groups().values().stream()
+                        .allMatch(group -> group.activeMembers().equals(group.members()));
+        for (PlacementAction action : PlacementPolicy.decide(view)) {
+            idle = false;
             if (backoffs.containsKey(action)) continue;
             try {
                 execute(action, Deadline.after(ACTION_TIMEOUT));

@@ -163,7 +163,7 @@ public record PlacementView(
     }
 
     private PlacedMember placed(ShardGroupImage group, MemberImage member, HostImage host) {
-        String name = HostedUri.parse(member.uri()).orElseThrow().member();
+        String name = member.uri().substring(member.uri().lastIndexOf('/') + 1);
         return new PlacedMember(
                 group.id(),
                 member.uri(),

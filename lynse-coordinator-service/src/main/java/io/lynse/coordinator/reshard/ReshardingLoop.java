@@ -5,6 +5,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.reshard.ReshardingRun.Progress;
 import io.lynse.coordinator.reshard.ReshardingRun.Stage;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.Resharding;
@@ -36,6 +37,10 @@ public final class ReshardingLoop implements AutoCloseable {
     public static final Duration GRACE_PERIOD = Duration.ofMinutes(10);
 
     private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /** Bounds the time for which the idle thread outlives {@link #close}. */
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(10);
+
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
 
     /** The longest seal. Clients' writes wait longer than this, so they outlast a failed switch. */
@@ -107,6 +112,7 @@ public final class ReshardingLoop implements AutoCloseable {
     }
 
     private void startRuns() {
+        ClusterImage image = authority.image();
         var running = new HashMap<String, Runnable>();
         if (leadership.heldLease().isPresent()) {
             for (CollectionImage collection : authority.image().collections().values()) {
@@ -117,6 +123,9 @@ public final class ReshardingLoop implements AutoCloseable {
         }
         jobs.keySet().removeIf(target -> !running.containsKey(target.toString()));
         task.startSubtasks(running);
+        if (image.collections().values().stream().allMatch(each -> each.resharding() == null)) {
+            authority.awaitNewer(image, Deadline.after(IDLE_WAIT));
+        }
     }
 
     /** The runs of one resharding. At most one is active. */

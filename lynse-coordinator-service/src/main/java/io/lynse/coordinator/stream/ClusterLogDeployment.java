@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -53,6 +54,13 @@ public final class ClusterLogDeployment implements LogDeployment {
         }
     }
 
+    /** How long the reports of the other coordinators are reused while no data can expire. */
+    private static final Duration IDLE_SURVEY_INTERVAL = Duration.ofSeconds(10);
+
+    /** The reports that all other processes sent at the given monotonic time. */
+    private record PeerReports(
+            Set<LeaseImage.Holder> processes, List<SettingsReport> reports, long nanos) {}
+
     private final MetadataAuthority authority;
     private final Leadership leadership;
     private final ClusterHealth health;
@@ -61,6 +69,7 @@ public final class ClusterLogDeployment implements LogDeployment {
     private final RestoreService restores;
     private final boolean startedRestoring;
     private volatile SeenNodes seen = new SeenNodes(List.of());
+    private volatile @Nullable PeerReports reusable;
     private volatile Deadline nextRecord = Deadline.after(Duration.ZERO);
 
     public ClusterLogDeployment(
@@ -95,7 +104,7 @@ public final class ClusterLogDeployment implements LogDeployment {
                         .toList();
         // Two addresses can lead to one process, whose clock must count once.
         var reports = new TreeMap<String, SettingsReport>();
-        peers.settingsOf(uris).forEach(report -> reports.put(report.node(), report));
+        peerReports(image, uris).forEach(report -> reports.put(report.node(), report));
         SettingsReport self = own.get();
         reports.put(self.node(), self);
 
@@ -113,6 +122,47 @@ public final class ClusterLogDeployment implements LogDeployment {
                         .toList();
         if (!names.equals(seen.names())) seen = new SeenNodes(names);
         return new SettingsSurvey(names, List.copyOf(reports.values()), registry(image));
+    }
+
+    /**
+     * The settings of a process do not change. A healthy cluster without events or expiring rows
+     * deletes nothing by the clocks, so it surveys less often.
+     */
+    private List<SettingsReport> peerReports(ClusterImage image, List<String> uris) {
+        PeerReports last = reusable;
+        if (last != null && last.processes().equals(image.coordinators().keySet())) {
+            Duration age = Duration.ofNanos(System.nanoTime() - last.nanos());
+            if (age.compareTo(IDLE_SURVEY_INTERVAL) < 0 && isKnownEmpty() && !expiresRows()) {
+                return last.reports().stream().map(report -> advanced(report, age)).toList();
+            }
+        }
+        List<SettingsReport> reports = peers.settingsOf(uris);
+        // Only on equal nodes do healthy members show that the coordinators are running.
+        boolean idle =
+                image.topology() != null
+                        && reports.size() == image.coordinators().size() - 1
+                        && reports.stream()
+                                .allMatch(
+                                        report ->
+                                                report.retentionClockMillis() == null
+                                                        && report.taskFailures().isEmpty());
+        reusable =
+                idle
+                        ? new PeerReports(
+                                Set.copyOf(image.coordinators().keySet()),
+                                reports,
+                                System.nanoTime())
+                        : null;
+        return reports;
+    }
+
+    private static SettingsReport advanced(SettingsReport report, Duration age) {
+        return new SettingsReport(
+                report.node(),
+                report.retention(),
+                report.partitionCount(),
+                report.clockMillis() + age.toMillis(),
+                null);
     }
 
     private NodeRegistry registry(ClusterImage image) {
