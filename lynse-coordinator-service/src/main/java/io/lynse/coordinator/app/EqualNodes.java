@@ -30,8 +30,11 @@ public class EqualNodes {
 
     @Bean(initMethod = "start")
     HostMonitor hostMonitor(
-            MetadataAuthority authority, ShardClients shards, ClusterHealth health) {
-        return new HostMonitor(authority, shards, health);
+            MetadataAuthority authority,
+            ShardClients shards,
+            ClusterHealth health,
+            CoordinatorSettings settings) {
+        return new HostMonitor(authority, shards, health, settings.coordinatorId());
     }
 
     @Bean(initMethod = "start")

@@ -10,9 +10,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
-import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
-import io.lynse.model.cluster.RaftRole;
 import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
@@ -20,14 +18,14 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
- * Resolves the conflict between a cluster and its wiped seed, on both sides. The host with the Raft
- * leader sends the voters' addresses to all hosts. A host that receives them from another cluster
+ * Resolves the conflict between a cluster and its wiped seed. The host with the Raft leader sends
+ * the voters' addresses in its polls of all hosts. A host that receives them from another cluster
  * applies {@link SecondClusterPolicy}. Thread-safe.
  */
 public final class SecondClusterMonitor implements AutoCloseable {
@@ -40,6 +38,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
     private final HostImage self;
     private final MetadataAuthority authority;
     private final ShardClients shards;
+    private final Function<HostImage, Optional<HostStatus>> polledStatus;
     private final ConflictMarker conflict;
     private final CompletableFuture<Boolean> leaving = new CompletableFuture<>();
     private final PeriodicTask task =
@@ -48,7 +47,12 @@ public final class SecondClusterMonitor implements AutoCloseable {
     private volatile boolean emptyAtClose;
 
     public SecondClusterMonitor(
-            HostImage self, MetadataAuthority authority, ShardClients shards, Path dataDirectory) {
+            HostImage self,
+            MetadataAuthority authority,
+            ShardClients shards,
+            Function<HostImage, Optional<HostStatus>> polledStatus,
+            Path dataDirectory) {
+        this.polledStatus = polledStatus;
         this.conflict = new ConflictMarker(dataDirectory);
         this.self = self;
         this.authority = authority;
@@ -81,9 +85,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
         if (leaving.isDone()) return;
         try {
             conflict.refresh();
-            ClusterImage image = authority.image();
-            announceVoters(image);
-            check(image);
+            check(authority.image());
         } catch (LynseException failed) {
             log.atDebug()
                     .addKeyValue("reason", failed.error().message())
@@ -91,32 +93,15 @@ public final class SecondClusterMonitor implements AutoCloseable {
         }
     }
 
-    private void announceVoters(ClusterImage image) {
-        Topology topology = image.topology();
-        boolean leads =
-                authority.quorumHealth().owners().stream()
-                        .anyMatch(
-                                owner ->
-                                        owner.isHealthy()
-                                                && owner.role() == RaftRole.LEADER
-                                                && self.nodeId().equals(owner.node()));
-        if (topology == null || !leads) return;
-        List<String> voters = authority.owners();
-        FanOut.callAll(
-                topology.hosts().values(),
-                host -> {
-                    try {
-                        return shards.host(host.uri())
-                                .announce(image.clusterId(), voters, Deadline.after(CALL_TIMEOUT));
-                    } catch (LynseException unreachable) {
-                        return null; // HostMonitor reports the host as down.
-                    }
-                });
-    }
-
     private void check(ClusterImage image) {
         HostStatus status =
-                shards.host(self.uri()).describe(null, null, Deadline.after(CALL_TIMEOUT));
+                polledStatus
+                        .apply(self)
+                        .orElseGet(
+                                () ->
+                                        shards.host(self.uri())
+                                                .describe(
+                                                        null, null, Deadline.after(CALL_TIMEOUT)));
         String other = SecondClusterPolicy.otherCluster(image, status).orElse(null);
         if (other == null) return;
         String cause =

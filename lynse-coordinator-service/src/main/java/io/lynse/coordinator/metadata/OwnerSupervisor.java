@@ -4,6 +4,7 @@ import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.PolledOwnerState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.error.LynseError;
@@ -164,6 +165,7 @@ public final class OwnerSupervisor implements AutoCloseable {
 
     private void pollAndRepair() {
         try {
+            if (isSettled()) return;
             // Read before polling, so that an observation is never acted on in a later lease epoch.
             Optional<LeaseEpoch> lease = heldLease.get();
             PollResult result = poll();
@@ -222,10 +224,34 @@ public final class OwnerSupervisor implements AutoCloseable {
             Map<String, OwnerState> states,
             OwnerRepairPolicy.Diagnosis finding) {}
 
+    /**
+     * Returns whether the states that the host polls deliver show nothing to repair or to fence. A
+     * change is never based on these states.
+     */
+    private boolean isSettled() {
+        CommittedOwners committed = lastCommitted;
+        if (committed == null) return false;
+        ClusterImage cluster = image.get();
+        Set<NodeAddress> nodes = nodes(cluster);
+        var states = new LinkedHashMap<String, OwnerState>();
+        for (NodeAddress node : nodes) {
+            PolledOwnerState.Recent recent = clients.apply(node).polledState().orElse(null);
+            if (recent == null) return false;
+            UUID group = recent.state().group();
+            if (group != null && !group.equals(committed.group())) return false;
+            states.put(node.grpcAddress(), recent.state());
+        }
+        return diagnose(cluster, nodes, states).finding().change() == null && !status.isDegraded();
+    }
+
     private PollResult poll() {
         ClusterImage cluster = image.get();
         Set<NodeAddress> nodes = nodes(cluster);
-        Map<String, OwnerState> states = query(nodes);
+        return diagnose(cluster, nodes, query(nodes));
+    }
+
+    private PollResult diagnose(
+            ClusterImage cluster, Set<NodeAddress> nodes, Map<String, OwnerState> states) {
         CommittedOwners current =
                 CommittedOwners.newest(cluster.clusterId(), states.values()).orElse(lastCommitted);
         if (current == null) {

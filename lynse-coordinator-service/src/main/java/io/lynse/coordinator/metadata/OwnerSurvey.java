@@ -31,10 +31,14 @@ record OwnerSurvey(
             Collection<NodeAddress> nodes,
             Function<NodeAddress, OwnerClient> clients,
             Duration timeout) {
-        Deadline deadline = Deadline.after(timeout);
+
         var failures = new ConcurrentHashMap<NodeAddress, String>();
+        // The timeout starts with each call, so a wait for a local thread is not the node's
+        // failure.
         Map<NodeAddress, @Nullable OwnerState> states =
-                FanOut.callAll(nodes, node -> query(clients.apply(node), failures, deadline));
+                FanOut.callAll(
+                        nodes,
+                        node -> query(clients.apply(node), failures, Deadline.after(timeout)));
         return new OwnerSurvey(states, failures);
     }
 

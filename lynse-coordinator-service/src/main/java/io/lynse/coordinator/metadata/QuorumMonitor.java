@@ -2,6 +2,8 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
+import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.PolledOwnerState;
 import io.lynse.model.cluster.RaftRole;
 
 import org.jspecify.annotations.Nullable;
@@ -9,9 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,6 +26,7 @@ import java.util.function.Supplier;
  *
  * <p>It polls them once per second, and more often while they have no quorum, because a promotion
  * may be waiting for their election. If no known owner is healthy, it queries all other nodes too.
+ * While all owners are healthy hosts, it uses the states that the host polls deliver.
  */
 final class QuorumMonitor implements AutoCloseable {
 
@@ -35,6 +41,7 @@ final class QuorumMonitor implements AutoCloseable {
     private final Thread thread;
     private volatile QuorumHealth health;
     private volatile @Nullable NodeAddress followed;
+    private final AtomicBoolean pollRequested = new AtomicBoolean();
     private volatile boolean closed;
 
     /**
@@ -66,7 +73,7 @@ final class QuorumMonitor implements AutoCloseable {
                                                         false))
                                 .toList(),
                         null);
-        this.thread = Thread.ofVirtual().name("metadata-owners").start(this::run);
+        this.thread = Thread.ofPlatform().daemon().name("metadata-owners").start(this::run);
     }
 
     QuorumHealth health() {
@@ -84,12 +91,18 @@ final class QuorumMonitor implements AutoCloseable {
 
     /** Triggers an immediate poll, because a call to an owner failed. */
     void pollNow() {
+        pollRequested.set(true);
         LockSupport.unpark(thread);
     }
 
     private void run() {
         while (!closed) {
             try {
+                long validNanos = pollRequested.getAndSet(false) ? 0 : adoptPolledStates();
+                if (validNanos > 0) {
+                    LockSupport.parkNanos(this, validNanos);
+                    continue;
+                }
                 poll();
             } catch (RuntimeException unexpected) {
                 log.atError()
@@ -99,6 +112,37 @@ final class QuorumMonitor implements AutoCloseable {
             LockSupport.parkNanos(
                     this, (health.hasQuorum() ? POLL_INTERVAL : NO_QUORUM_POLL_INTERVAL).toNanos());
         }
+    }
+
+    /**
+     * Adopts the states from the host polls if they show that the same owners are still healthy.
+     *
+     * @return the nanoseconds for which the states remain valid; not positive if a poll is needed
+     */
+    private long adoptPolledStates() {
+        QuorumHealth before = health;
+        var states = new HashMap<NodeAddress, @Nullable OwnerState>();
+        long validNanos = POLL_INTERVAL.toNanos();
+        for (QuorumHealth.Owner owner : before.owners()) {
+            PolledOwnerState.Recent recent =
+                    clients.apply(owner.address()).polledState().orElse(null);
+            if (recent == null || !owner.isHealthy()) return 0;
+            states.put(owner.address(), recent.state());
+            validNanos = Math.min(validNanos, recent.expiresAtNanos() - System.nanoTime());
+        }
+        QuorumHealth now =
+                QuorumHealth.of(
+                        new OwnerSurvey(states, Map.of()),
+                        before.addresses(),
+                        before.addresses(),
+                        clusterId,
+                        null);
+        if (!before.hasQuorum()
+                || !now.hasQuorum()
+                || !now.hasSameOwners(before)
+                || !now.owners().stream().allMatch(QuorumHealth.Owner::isHealthy)) return 0;
+        health = now;
+        return validNanos;
     }
 
     private void poll() {

@@ -17,6 +17,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.RaftRole;
 import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,7 @@ public final class HostMonitor implements AutoCloseable {
     private final MetadataAuthority authority;
     private final ShardClients shards;
     private final ClusterHealth health;
+    private final String ownName;
     private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
     private final PeriodicTask task =
             PeriodicTask.atFixedRate("lynse-hosts", POLL_INTERVAL, this::pollAll);
@@ -77,7 +79,12 @@ public final class HostMonitor implements AutoCloseable {
     /** Only the polling thread writes this field. */
     private volatile MemberTimeouts timeouts = MemberTimeouts.NONE;
 
-    public HostMonitor(MetadataAuthority authority, ShardClients shards, ClusterHealth health) {
+    public HostMonitor(
+            MetadataAuthority authority,
+            ShardClients shards,
+            ClusterHealth health,
+            String ownName) {
+        this.ownName = ownName;
         this.authority = authority;
         this.shards = shards;
         this.health = health;
@@ -170,8 +177,19 @@ public final class HostMonitor implements AutoCloseable {
         ClusterImage image = authority.image();
         Map<String, HostImage> hosts = PlacementView.topologyOf(image).hosts();
         contacts.keySet().retainAll(hosts.keySet());
-        FanOut.callAll(hosts.values(), host -> update(host, image.clusterId()));
+        List<String> voters = isRaftLeader(hosts.get(ownName)) ? authority.owners() : List.of();
+        FanOut.callAll(hosts.values(), host -> update(host, image.clusterId(), voters));
         timeouts = timeouts.observe(stalledMembers(view(image)), System.nanoTime());
+    }
+
+    private boolean isRaftLeader(@Nullable HostImage host) {
+        return host != null
+                && authority.quorumHealth().owners().stream()
+                        .anyMatch(
+                                owner ->
+                                        owner.isHealthy()
+                                                && owner.role() == RaftRole.LEADER
+                                                && host.nodeId().equals(owner.node()));
     }
 
     /** Returns the members that are broken and not recovering, although their hosts are up. */
@@ -183,7 +201,8 @@ public final class HostMonitor implements AutoCloseable {
         for (PlacedMember member : members) {
             NodeStatus status = health.node(member.uri()).orElse(null);
             if (status == null || view.livenessOf(member.host()) != HostLiveness.UP) continue;
-            if (stalls.isStalled(member, status, hasQuorum && isRepairable(view, member)))
+            boolean works = member.inSync() && member.responsive();
+            if (stalls.isStalled(member, status, hasQuorum && !works && isRepairable(view, member)))
                 stalled.add(member.uri());
         }
         return stalled;
@@ -205,20 +224,21 @@ public final class HostMonitor implements AutoCloseable {
                         .isPresent();
     }
 
-    private HostContact update(HostImage host, String clusterId) {
+    private HostContact update(HostImage host, String clusterId, List<String> voters) {
         var first =
                 new HostContact(host.nodeId(), System.nanoTime(), HostLiveness.JOINING, null, "");
         HostContact before = contact(host).orElse(first);
-        HostContact after = poll(host, clusterId, before);
+        HostContact after = poll(host, clusterId, voters, before);
         contacts.put(host.name(), after);
         if (after.liveness() != before.liveness()) logChange(host, after);
         return after;
     }
 
-    private HostContact poll(HostImage host, String clusterId, HostContact before) {
+    private HostContact poll(
+            HostImage host, String clusterId, List<String> voters, HostContact before) {
         HostStatus status;
         try {
-            status = shards.host(host.uri()).poll(clusterId, Deadline.after(POLL_TIMEOUT));
+            status = shards.host(host.uri()).poll(clusterId, voters, Deadline.after(POLL_TIMEOUT));
         } catch (LynseException failure) {
             return before.failed(failure.error().message());
         }

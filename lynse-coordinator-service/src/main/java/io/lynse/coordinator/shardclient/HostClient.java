@@ -1,5 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
@@ -17,6 +19,7 @@ import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
 import io.lynse.wire.v1.MemberProbe;
+import io.lynse.wire.v1.OwnerReport;
 import io.lynse.wire.v1.ProbeMembersRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -32,8 +35,10 @@ public final class HostClient {
 
     private final NodeAddress address;
     private final ManagedChannel channel;
+    private final PolledOwnerState polledOwner;
 
-    HostClient(NodeAddress address, ManagedChannel channel) {
+    HostClient(NodeAddress address, ManagedChannel channel, PolledOwnerState polledOwner) {
+        this.polledOwner = polledOwner;
         this.address = address;
         this.channel = channel;
     }
@@ -57,23 +62,31 @@ public final class HostClient {
     /**
      * Returns the status of a registered host, like {@link #describe}. The host remembers the
      * cluster id briefly, so that a wiped seed does not form a second cluster.
+     *
+     * @param voters the voters' URIs, with which a wiped seed finds its cluster; empty unless the
+     *     caller's host is the Raft leader
      */
-    public HostStatus poll(String clusterId, Deadline deadline) {
-        return call(
-                DescribeHostRequest.newBuilder().setPollingClusterId(clusterId).build(), deadline);
-    }
-
-    /**
-     * Polls a registered host, and sends the voters' URIs, with which a wiped seed finds its
-     * cluster.
-     */
-    public HostStatus announce(String clusterId, List<String> voters, Deadline deadline) {
+    public HostStatus poll(String clusterId, List<String> voters, Deadline deadline) {
+        long requestedAtNanos = System.nanoTime();
         return call(
                 DescribeHostRequest.newBuilder()
                         .setPollingClusterId(clusterId)
                         .addAllPollingVoters(voters)
                         .build(),
-                deadline);
+                deadline,
+                report -> {
+                    if (!report.getOwnerReport().isEmpty())
+                        polledOwner.record(ownerState(report), requestedAtNanos);
+                    return status(report);
+                });
+    }
+
+    private static OwnerState ownerState(HostReport report) {
+        try {
+            return OwnerClient.state(OwnerReport.parseFrom(report.getOwnerReport()));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException("the owner report is malformed", malformed);
+        }
     }
 
     /**

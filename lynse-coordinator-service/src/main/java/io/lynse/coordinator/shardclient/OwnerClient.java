@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -97,9 +99,11 @@ public final class OwnerClient {
 
     private final NodeAddress node;
     private final ManagedChannel channel;
+    private final PolledOwnerState polledOwner;
     private final MetadataOwnerGrpc.MetadataOwnerBlockingV2Stub stub;
 
-    OwnerClient(NodeAddress node, ManagedChannel channel) {
+    OwnerClient(NodeAddress node, ManagedChannel channel, PolledOwnerState polledOwner) {
+        this.polledOwner = polledOwner;
         this.node = node;
         this.channel = channel;
         this.stub = MetadataOwnerGrpc.newBlockingV2Stub(channel);
@@ -121,7 +125,18 @@ public final class OwnerClient {
                                 .getFormatLevel());
     }
 
+    /**
+     * Returns the state from a recent poll of the host, if the host is still connected. Never
+     * blocks.
+     */
+    public Optional<PolledOwnerState.Recent> polledState() {
+        return polledOwner
+                .get(System.nanoTime())
+                .filter(_ -> channel.getState(false) == ConnectivityState.READY);
+    }
+
     public OwnerState describe(Deadline deadline) {
+        polledOwner.discard(System.nanoTime());
         return call(
                 CallErrors.Kind.READ,
                 () ->
@@ -308,7 +323,7 @@ public final class OwnerClient {
                 .build();
     }
 
-    private static OwnerState state(OwnerReport report) {
+    static OwnerState state(OwnerReport report) {
         return new OwnerState(
                 new NodeId(report.getNodeId()),
                 report.getGroupId().isEmpty() ? null : UUID.fromString(report.getGroupId()),

@@ -111,6 +111,7 @@ public final class ShardClient {
 
     private final NodeAddress address;
     private final NodeTransports transports;
+    private final PolledOwnerState polledOwner = new PolledOwnerState(System.nanoTime());
     private final NodeCalls calls;
 
     ShardClient(NodeAddress address, NodeTransports transports) {
@@ -652,10 +653,10 @@ public final class ShardClient {
      * Returns a client for this node in its role as a metadata owner. That client uses only gRPC.
      */
     public OwnerClient owner() {
-        return new OwnerClient(address.process(), transports.grpc());
+        return new OwnerClient(address.process(), transports.grpc(), polledOwner);
     }
 
     HostClient host() {
-        return new HostClient(address.process(), transports.grpc());
+        return new HostClient(address.process(), transports.grpc(), polledOwner);
     }
 }

@@ -15,6 +15,7 @@ import io.lynse.coordinator.formation.SecondClusterMonitor;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.shardclient.LocalChannels;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
@@ -169,8 +170,10 @@ class ClusterNode {
             HostBootstrap.Result bootstrap,
             MetadataAuthority authority,
             ShardClients shards,
+            HostMonitor hosts,
             ClusterNodeSettings node) {
-        return new SecondClusterMonitor(bootstrap.self(), authority, shards, node.dataDir());
+        return new SecondClusterMonitor(
+                bootstrap.self(), authority, shards, hosts::status, node.dataDir());
     }
 
     /** Runs after the API key check, because the rejection names both clusters. */

@@ -83,7 +83,9 @@ public final class HostServer implements AutoCloseable {
         owners =
                 new OwnerService(owner, () -> clusterId.get().orElse(null), credentials.channels());
         var router = new MemberRouter(members);
-        var host = new HostService(description, clusterId, cache, credentials.channels(), router);
+        var host =
+                new HostService(
+                        description, clusterId, cache, credentials.channels(), router, owners);
         var key = new ApiKeyInterceptor(credentials.keys());
         List<ServerServiceDefinition> services =
                 List.of(

@@ -67,6 +67,7 @@ final class HostService extends HostGrpc.HostImplBase {
     private final Supplier<Optional<ClusterImage>> cache;
     private final Function<String, ManagedChannel> connect;
     private final MemberRouter members;
+    private final OwnerService owner;
     private final RecentApplicants applicants = new RecentApplicants();
     private final Semaphore dialPermits = new Semaphore(DIALS_MAX);
     private volatile ClusterPoll lastPoll = ClusterPoll.NONE;
@@ -82,7 +83,9 @@ final class HostService extends HostGrpc.HostImplBase {
             Supplier<Optional<String>> clusterId,
             Supplier<Optional<ClusterImage>> cache,
             Function<String, ManagedChannel> connect,
-            MemberRouter members) {
+            MemberRouter members,
+            OwnerService owner) {
+        this.owner = owner;
         this.members = members;
         this.cache = cache;
         this.description = description;
@@ -115,6 +118,7 @@ final class HostService extends HostGrpc.HostImplBase {
         ClusterPoll poll = recentPoll();
         HostDescription self = description.get();
         var report = HostReport.newBuilder();
+        if (request.hasPollingClusterId()) report.setOwnerReport(owner.report().toByteString());
         if (self.disk() != null) report.setDisk(HostWire.disk(self.disk()));
         return report.setName(self.name())
                 .setNodeId(self.nodeId().value())

@@ -78,14 +78,12 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
 
     @Override
     public void describe(DescribeOwnerRequest request, StreamObserver<OwnerReport> reply) {
-        Replies.respond(
-                Replies.toleratingCancel(reply),
-                () -> {
-                    String cluster = memberOf.get();
-                    return owner.describe().toBuilder()
-                            .setMemberOf(cluster == null ? "" : cluster)
-                            .build();
-                });
+        Replies.respond(Replies.toleratingCancel(reply), this::report);
+    }
+
+    OwnerReport report() {
+        String cluster = memberOf.get();
+        return owner.describe().toBuilder().setMemberOf(cluster == null ? "" : cluster).build();
     }
 
     /**

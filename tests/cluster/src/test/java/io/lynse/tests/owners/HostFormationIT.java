@@ -96,7 +96,9 @@ class HostFormationIT {
     @Test
     void aWipedSeedThatAClusterPollsDoesNotForm() {
         Node seed = listen("a", 0, List.of(address(0)), ALL_ROLES);
-        seed.clients.host("grpc://" + address(0)).poll("old-cluster", Deadline.after(TIMEOUT));
+        seed.clients
+                .host("grpc://" + address(0))
+                .poll("old-cluster", List.of(), Deadline.after(TIMEOUT));
 
         assertThatThrownBy(
                         () ->
