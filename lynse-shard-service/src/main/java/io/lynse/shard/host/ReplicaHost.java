@@ -51,6 +51,9 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
+    /** In a container, the JVM reads several cgroup files to measure the CPU load. */
+    private static final Duration LOAD_INTERVAL = Duration.ofSeconds(3);
+
     private final HostSettings settings;
     private final HostDirectory directory;
     private final MetadataOwner owner;
@@ -62,6 +65,8 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Supplier<Optional<ClusterImage>> cache = Optional::empty;
     private volatile boolean stopping;
+    private volatile ProcessLoad load = new ProcessLoad(0, 0);
+    private volatile Deadline loadExpires = Deadline.after(Duration.ZERO);
     private long reconciledEpoch;
 
     private ReplicaHost(
@@ -361,7 +366,10 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     }
 
     private HostDescription describe() {
-        ProcessLoad load = ProcessLoad.measure();
+        if (loadExpires.passed()) {
+            load = ProcessLoad.measure();
+            loadExpires = Deadline.after(LOAD_INTERVAL);
+        }
         return new HostDescription(
                 settings.name(),
                 nodeId(),
