@@ -36,7 +36,10 @@ import java.util.concurrent.TimeoutException;
 final class LeaderMonitor implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LeaderMonitor.class);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LEADER_LOST_INTERVAL = Duration.ofMillis(50);
+    // A channel that breaks ends this pause.
+    private static final Duration ALL_CONNECTED_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
 
     /** Access to the local Raft server. */
@@ -64,8 +67,8 @@ final class LeaderMonitor implements AutoCloseable {
     private final String self;
     private final LocalRaft raft;
     private final OwnerChannels channels;
-    private final PeriodicTask task =
-            new PeriodicTask("metadata-leader", POLL_INTERVAL, this::poll);
+    private Duration pause = POLL_INTERVAL;
+    private final PeriodicTask task = new PeriodicTask("metadata-leader", () -> pause, this::poll);
     private long lastElectionTerm = -1;
 
     LeaderMonitor(String self, LocalRaft raft, OwnerChannels channels) {
@@ -76,16 +79,22 @@ final class LeaderMonitor implements AutoCloseable {
     }
 
     private void poll() {
+        pause = POLL_INTERVAL;
         raft.followerState().ifPresent(this::checkLeader);
     }
 
     private void checkLeader(FollowerState state) {
         boolean reached = false;
+        boolean allConnected = true;
         // Keep all channels connected, because a candidate needs them immediately.
         for (Owner owner : others(state)) {
             boolean connected = channels.ensureConnected(owner.getAddress());
             if (owner.equals(state.leader())) reached = connected;
+            if (connected) channels.whenDisconnected(owner.getAddress(), task::wake);
+            allConnected &= connected;
         }
+        if (allConnected) pause = ALL_CONNECTED_INTERVAL;
+        if (!reached) pause = LEADER_LOST_INTERVAL;
         if (reached || state.term() == lastElectionTerm) return;
         if (!isConnectionRefused(state.leader().getAddress())) return;
         Map<String, FastElectionPolicy.PeerReport> reports = queryPeers(state);

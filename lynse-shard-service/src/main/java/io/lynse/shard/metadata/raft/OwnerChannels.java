@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -22,7 +23,8 @@ public final class OwnerChannels implements AutoCloseable {
      */
     private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
 
-    private record Connection(ManagedChannel channel, AtomicLong retriedAtNanos) {}
+    private record Connection(
+            ManagedChannel channel, AtomicLong retriedAtNanos, AtomicBoolean watched) {}
 
     private final Function<String, ManagedChannel> connect;
     private final LongSupplier clock;
@@ -67,6 +69,21 @@ public final class OwnerChannels implements AutoCloseable {
     }
 
     /**
+     * Runs the listener once, as soon as the channel is not connected. Does nothing if the channel
+     * already has a listener.
+     */
+    public void whenDisconnected(String address, Runnable listener) {
+        Connection connection = connection(address);
+        if (!connection.watched.compareAndSet(false, true)) return;
+        connection.channel.notifyWhenStateChanged(
+                ConnectivityState.READY,
+                () -> {
+                    connection.watched.set(false);
+                    listener.run();
+                });
+    }
+
+    /**
      * Closes the channel to an address that is no longer used. A later request for it opens a new
      * one.
      */
@@ -78,7 +95,11 @@ public final class OwnerChannels implements AutoCloseable {
     private Connection connection(String address) {
         return connections.computeIfAbsent(
                 address,
-                _ -> new Connection(connect.apply(address), new AtomicLong(clock.getAsLong())));
+                _ ->
+                        new Connection(
+                                connect.apply(address),
+                                new AtomicLong(clock.getAsLong()),
+                                new AtomicBoolean()));
     }
 
     @Override

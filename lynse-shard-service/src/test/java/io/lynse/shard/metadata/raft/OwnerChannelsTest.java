@@ -11,6 +11,8 @@ import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -54,6 +56,18 @@ class OwnerChannelsTest {
     }
 
     @Test
+    void reportsEachDisconnectionOnce() {
+        var reports = new AtomicLong();
+        for (int disconnections = 1; disconnections <= 2; disconnections++) {
+            channels.whenDisconnected("owner:1", reports::incrementAndGet);
+            channels.whenDisconnected("owner:1", reports::incrementAndGet);
+            channel.listeners.forEach(Runnable::run);
+            channel.listeners.clear();
+            assertThat(reports).hasValue(disconnections);
+        }
+    }
+
+    @Test
     void droppedChannelIsClosedAndReopenedOnDemand() {
         channels.channelTo("owner:1");
         channels.drop("owner:1");
@@ -67,6 +81,12 @@ class OwnerChannelsTest {
         private ConnectivityState state = ConnectivityState.IDLE;
         private int retries;
         private boolean closed;
+        private final List<Runnable> listeners = new ArrayList<>();
+
+        @Override
+        public void notifyWhenStateChanged(ConnectivityState source, Runnable listener) {
+            listeners.add(listener);
+        }
 
         @Override
         public ConnectivityState getState(boolean requestConnection) {
