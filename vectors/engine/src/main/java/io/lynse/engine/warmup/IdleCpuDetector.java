@@ -10,6 +10,8 @@ import java.util.function.DoubleSupplier;
 public final class IdleCpuDetector {
 
     private static final double LOAD_MAX = 0.5;
+    private static final CpuSampler SAMPLER =
+            new CpuSampler(IdleCpuDetector::measure, System::nanoTime);
 
     private final DoubleSupplier machineLoad;
     private final DoubleSupplier processLoad;
@@ -18,8 +20,7 @@ public final class IdleCpuDetector {
     /**
      * Creates a detector from two load sources.
      *
-     * @param machineLoad the CPU load from 0 to 1 since the previous call, or negative if not known
-     *     yet
+     * @param machineLoad the recent CPU load from 0 to 1, or negative if not known yet
      * @param processLoad the part of that load caused by this process
      * @param isReadLoadHigh whether this process needs the CPU for reads
      */
@@ -33,14 +34,19 @@ public final class IdleCpuDetector {
     }
 
     public static IdleCpuDetector ofThisMachine(BooleanSupplier isReadLoadHigh) {
+        return new IdleCpuDetector(
+                () -> SAMPLER.latest().machine(), () -> SAMPLER.latest().process(), isReadLoadHigh);
+    }
+
+    private static CpuSampler.Load measure() {
         OperatingSystemMXBean system =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        return new IdleCpuDetector(system::getCpuLoad, system::getProcessCpuLoad, isReadLoadHigh);
+        return new CpuSampler.Load(system.getCpuLoad(), system.getProcessCpuLoad());
     }
 
     /**
-     * Returns whether other processes used at most half of the CPU since the last call, and the
-     * read load is low.
+     * Returns whether other processes used at most half of the CPU recently, and the read load is
+     * low.
      */
     public boolean hasSpareCpu() {
         double machine = machineLoad.getAsDouble();
@@ -51,10 +57,7 @@ public final class IdleCpuDetector {
                 && !isReadLoadHigh.getAsBoolean();
     }
 
-    /**
-     * Returns whether all processes, including this one, used at most half of the CPU since the
-     * last call.
-     */
+    /** Returns whether all processes, including this one, used at most half of the CPU recently. */
     boolean isIdle() {
         double machine = machineLoad.getAsDouble();
         return machine >= 0 && machine <= LOAD_MAX;
