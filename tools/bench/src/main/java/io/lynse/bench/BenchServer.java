@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -43,17 +44,25 @@ final class BenchServer implements LogServer, AutoCloseable {
     }
 
     /**
-     * Starts the process, which keeps its data in {@code data} under the directory.
+     * Starts a single node, which keeps its data in {@code data} under the directory.
      *
      * @param storage additional keys of the configuration file's {@code storage} section
      */
     static BenchServer start(
             Path launcher, Path directory, String compression, Map<String, String> storage)
             throws IOException {
-        int port;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        return start(launcher, directory, compression, storage, freePorts(1).getFirst(), "");
+    }
+
+    /** Starts a node with the given {@code cluster} block, which is empty for a single node. */
+    static BenchServer start(
+            Path launcher,
+            Path directory,
+            String compression,
+            Map<String, String> storage,
+            int port,
+            String cluster)
+            throws IOException {
         var extraLines = new StringBuilder();
         storage.forEach(
                 (key, value) ->
@@ -68,15 +77,11 @@ final class BenchServer implements LogServer, AutoCloseable {
                   cache_max_bytes: 0
                 """
                                 .formatted(port, compression)
-                        + extraLines);
+                        + extraLines
+                        + cluster);
         Path output = directory.resolve("node.log");
         var builder =
-                new ProcessBuilder(
-                                launcher.toString(),
-                                "server",
-                                "--config",
-                                "node.yaml",
-                                "--disable-internal-rpc")
+                new ProcessBuilder(launcher.toString(), "server", "--config", "node.yaml")
                         .directory(directory.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
@@ -87,6 +92,33 @@ final class BenchServer implements LogServer, AutoCloseable {
         builder.environment()
                 .put("LYNSE_AUTO_PREPARE", "false"); // it would disturb the measurement
         return new BenchServer(builder.start(), port, output);
+    }
+
+    /** Keeps all ports open until the last is found, so that they differ. */
+    static List<Integer> freePorts(int count) throws IOException {
+        var sockets = new ArrayList<ServerSocket>();
+        try {
+            while (sockets.size() < count)
+                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            return sockets.stream().map(ServerSocket::getLocalPort).toList();
+        } finally {
+            for (ServerSocket socket : sockets) socket.close();
+        }
+    }
+
+    /** Waits until every replica of the cluster is in sync. */
+    void awaitReplicas() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (hasStaleReplica()) {
+            if (System.nanoTime() > deadline) throw failure("a replica did not catch up");
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private boolean hasStaleReplica() throws IOException {
+        try (InputStream in = open("/cluster_info").getInputStream()) {
+            return JsonMapper.shared().readTree(in).findValuesAsString("state").contains("stale");
+        }
     }
 
     void awaitReady() throws IOException, InterruptedException {

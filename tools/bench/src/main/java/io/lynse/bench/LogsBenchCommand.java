@@ -34,7 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Benchmarks log ingest and queries on one node or on VictoriaLogs, through HTTP. */
+/** Benchmarks log ingest and queries on Lynse or on VictoriaLogs, through HTTP. */
 @Command(
         name = "logs",
         description =
@@ -69,6 +69,13 @@ final class LogsBenchCommand implements Callable<Integer> {
             defaultValue = "1000000",
             description = "number of events, default ${DEFAULT-VALUE}")
     private int events;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description =
+                    "1 for a single node, or 3 to 10 for equal nodes, default ${DEFAULT-VALUE}")
+    private int nodes = 1;
 
     @Option(
             names = "--compression",
@@ -150,6 +157,11 @@ final class LogsBenchCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--events and --rounds must be at least 1");
         }
+        if (nodes != 1 && (nodes < 3 || nodes > 10 || remote || victoriaLogs != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--nodes must be 1, or 3 to 10 without --remote and --victorialogs");
+        }
         if (remote && (warm || victoriaLogs != null)) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -180,7 +192,8 @@ final class LogsBenchCommand implements Callable<Integer> {
         // The hook also runs on Ctrl-C and SIGTERM.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(directory), "bench-cleanup"));
         long scratchBytes =
-                events
+                (long) nodes
+                        * events
                         * (compressesInput()
                                 ? COMPRESSED_SCRATCH_BYTES_PER_EVENT
                                 : SCRATCH_BYTES_PER_EVENT);
@@ -220,6 +233,7 @@ final class LogsBenchCommand implements Callable<Integer> {
         results.put("server", victoriaLogs == null ? "lynse" : "victorialogs");
         if (victoriaLogs == null) results.put("compression", compression);
         report("cores", Runtime.getRuntime().availableProcessors(), 0, "cores");
+        report("nodes", nodes, 0, "nodes");
         report("events", events, 0, "events");
         printProgress("generating " + events + " events");
         var generated = new GeneratedEvents(events);
@@ -253,9 +267,9 @@ final class LogsBenchCommand implements Callable<Integer> {
     private void measureNode(
             Path launcher, Path directory, GeneratedEvents generated, EventBatchFile input)
             throws IOException, InterruptedException {
-        printProgress("starting a node");
-        try (var server = BenchServer.start(launcher, directory, compression, storage)) {
-            server.awaitReady();
+        printProgress(nodes == 1 ? "starting a node" : "starting " + nodes + " nodes");
+        try (var servers = new BenchServers()) {
+            BenchServer server = servers.start(nodes, launcher, directory, compression, storage);
             try {
                 measureFirstLoad(server, input, LogQueryTrial.all(generated));
                 if (warm) measureSecondLoad(server, input);

@@ -33,6 +33,12 @@ class LogsBenchIT {
     }
 
     @Test
+    void refusesAClusterThatItCannotMeasure() {
+        assertThat(BenchMain.run("logs", "--nodes=2")).isEqualTo(2);
+        assertThat(BenchMain.run("logs", "--nodes=3", "--remote")).isEqualTo(2);
+    }
+
+    @Test
     void refusesOptionsOfTheMeasurement() {
         assertThat(BenchMain.run("logs", "--warm", "--write-events=" + directory.resolve("events")))
                 .isEqualTo(2);
