@@ -60,9 +60,7 @@ class PlantedBugsTest {
                             10,
                             "in-sync members have every acknowledged write"),
                     arguments(
-                            "countMetadataSet",
-                            1,
-                            "in-sync members have every acknowledged write"),
+                            "countMetadataSet", 1, "in-sync members have every acknowledged write"),
                     arguments("takeoverWithoutCount", 13, "at most one coordinator is the leader"),
                     arguments("noMargin", 47, "at most one coordinator is the leader"),
                     arguments("countFromReply", 23, "at most one coordinator is the leader"),
