@@ -129,7 +129,8 @@ class ClusterNode {
 
     @Bean
     LocalChannels localChannels(ReplicaHost host, HostBootstrap.Result bootstrap) {
-        return new LocalChannels(NodeAddress.parse(bootstrap.self().uri()), host::localChannel);
+        return new LocalChannels(
+                NodeAddress.parse(bootstrap.self().uri()), host.server()::localChannel);
     }
 
     @Bean

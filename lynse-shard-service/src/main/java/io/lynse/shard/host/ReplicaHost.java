@@ -1,6 +1,5 @@
 package io.lynse.shard.host;
 
-import io.grpc.ManagedChannelBuilder;
 import io.lynse.memory.RequestMemorySource;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
@@ -255,9 +254,8 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         return server.port();
     }
 
-    /** See {@link HostServer#localChannel}. */
-    public ManagedChannelBuilder<?> localChannel() {
-        return server.localChannel();
+    public HostServer server() {
+        return server;
     }
 
     /**
