@@ -89,13 +89,19 @@ public final class GroupCalls implements AutoCloseable {
         return read(group, ReadKind.BULK, attemptTimeout, context, deadline, attempt);
     }
 
-    /** Reads from every in-sync replica of a group in parallel, without retries. */
+    /**
+     * Reads from every in-sync replica of a group in parallel, without retries. Omits unresponsive
+     * replicas, which serve no reads.
+     */
     public <T> List<Result<T>> readFromReplicas(
             ShardGroupId id, Deadline deadline, ReadAttempt<T> attempt) {
         ShardGroupImage group = caller.image().group(id);
         var fence = new ReadFence(id, group.epoch(), ReadFence.ReadConsistency.DEFAULT);
         return inParallel(
-                group.activeMembers().stream().skip(1).toList(),
+                group.activeMembers().stream()
+                        .skip(1)
+                        .filter(replica -> !caller.failureReports().isUnresponsive(replica.uri()))
+                        .toList(),
                 replica ->
                         caller.call(
                                 new GroupFence(id, group.epoch()),

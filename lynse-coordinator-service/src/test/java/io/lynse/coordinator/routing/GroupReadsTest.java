@@ -136,6 +136,14 @@ class GroupReadsTest {
                 .isEqualTo(IndexPhase.BUILDING);
     }
 
+    @Test
+    void aReplicaThatServesNoSearchesDoesNotDelayTheIndex() {
+        failureReports.unresponsive().add(B.uri());
+
+        assertThat(indexWithReplica(_ -> fails(UNAVAILABLE)).indexPhase())
+                .isEqualTo(IndexPhase.READY);
+    }
+
     private CollectionPart indexWithReplica(Node b) {
         var parts =
                 GroupParts.read(

@@ -182,6 +182,14 @@ class FieldGraphIT {
     }
 
     @Test
+    void aFieldWithTooFewVectorsForAGraphLeavesNoRowsUnindexed() {
+        create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_000, this::gaussian));
+        built();
+
+        assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
+    }
+
+    @Test
     void aGraphBeyondTheBudgetIsReportedAndSearchesStayExact() {
         EngineSettings settings = EngineSettings.of(directory);
         engine.close();

@@ -123,13 +123,15 @@ public final class CodeIndexer implements AutoCloseable {
         long unindexed = memtableRows;
         var coverage = new Coverage();
         for (SegmentView segment : view.segments()) {
-            long indexedBefore = coverage.indexed;
             long missingBefore = coverage.pending + coverage.refused;
+            boolean large = false;
             for (VectorIndexKey<?> key : keys) {
-                if (segment.size() >= key.rowsMin()) count(segment, key, coverage);
+                if (segment.size() < key.rowsMin()) continue;
+                large = true;
+                count(segment, key, coverage);
             }
-            if (coverage.indexed == indexedBefore
-                    || coverage.pending + coverage.refused > missingBefore)
+            // A field that few rows of a large segment have needs no index there.
+            if (!large || coverage.pending + coverage.refused > missingBefore)
                 unindexed += segment.maxLiveRows();
         }
         boolean building =
