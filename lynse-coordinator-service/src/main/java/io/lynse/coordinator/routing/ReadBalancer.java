@@ -29,6 +29,12 @@ final class ReadBalancer {
     /** Shorter delays would hedge ordinary scheduling noise. */
     private static final long HEDGE_DELAY_MIN_NANOS = Duration.ofMillis(20).toNanos();
 
+    /**
+     * A replica needs the primary's confirmation, so it cannot hide a short pause of the primary.
+     * It is also cold, because it serves few searches.
+     */
+    private static final long PRIMARY_SEARCH_DELAY_MIN_NANOS = Duration.ofMillis(200).toNanos();
+
     private final ReadRouting routing;
     private final FailureReports failureReports;
     private final LongSupplier nanos;
@@ -144,7 +150,11 @@ final class ReadBalancer {
                 long own = load(member).latencies(kind.workload()).summary().highNanos();
                 if (own > 0) high = Math.min(high, own);
             }
-            return high == Long.MAX_VALUE ? 0 : Math.max(HEDGE_DELAY_MIN_NANOS, 2 * high);
+            long min =
+                    kind.workload() == Workload.SEARCH && first().equals(primary)
+                            ? PRIMARY_SEARCH_DELAY_MIN_NANOS
+                            : HEDGE_DELAY_MIN_NANOS;
+            return high == Long.MAX_VALUE ? 0 : Math.max(min, 2 * high);
         }
 
         /** Counts a call as in flight until the result is closed. */

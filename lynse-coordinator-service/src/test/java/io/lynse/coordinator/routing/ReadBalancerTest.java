@@ -118,6 +118,8 @@ class ReadBalancerTest {
         assertThat(route(search(1), context()).hedgeDelayNanos()).isZero();
         latencyMillis.putAll(Map.of(A, 40L, B, 50L, C, 90L));
         searchEach(100);
+        assertThat(route(search(1), context()).hedgeDelayNanos()).isEqualTo(200 * MILLI);
+        coldIndexes.add(A);
         assertThat(route(search(1), context()).hedgeDelayNanos()).isEqualTo(80 * MILLI);
         assertThat(route(ReadKind.search(10_000), context()).hedge()).isNull();
     }
