@@ -3,6 +3,7 @@ package io.lynse.shard.stream;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.warmup.IdleCpuDetector;
+import io.lynse.model.Deadline;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.execution.ShardQueryExecutor;
@@ -23,6 +24,7 @@ import io.lynse.streams.warmup.QueryWarmUp;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** The stream storage resources and the query executor that all replicas of a process share. */
 public final class StreamServices implements AutoCloseable {
@@ -98,12 +100,15 @@ public final class StreamServices implements AutoCloseable {
     public void startWarmUp(Engine engine) {
         boolean hasStreams = streamsOf(engine).hasStreams();
         boolean hasNoVectors = engine.largestCollectionId() == 0;
+        // After the start, this process's own load comes from clients.
+        Deadline startup = Deadline.after(Duration.ofSeconds(3));
         IdleCpuDetector cpu = IdleCpuDetector.ofThisMachine(() -> false);
         warmUp.startWhen(
                 () ->
                         hasStreams
                                 || storageCounters().appendedEvents().sum() > 0
-                                || (hasNoVectors && cpu.hasSpareCpu()));
+                                || (hasNoVectors
+                                        && (startup.passed() ? cpu.isIdle() : cpu.hasSpareCpu())));
     }
 
     public StreamCounters storageCounters() {

@@ -58,7 +58,7 @@ public final class IdleCpuDetector {
     }
 
     /** Returns whether all processes, including this one, used at most half of the CPU recently. */
-    boolean isIdle() {
+    public boolean isIdle() {
         double machine = machineLoad.getAsDouble();
         return machine >= 0 && machine <= LOAD_MAX;
     }
