@@ -1,5 +1,7 @@
 package io.lynse.task;
 
+import io.lynse.model.AlignedTime;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +70,10 @@ public final class PeriodicTask implements AutoCloseable {
         this(name, pause, false, work);
     }
 
-    /** Creates a task whose runs begin one interval apart. A slow run delays the next one. */
+    /**
+     * Creates a task whose runs begin at {@linkplain AlignedTime multiples} of the interval. A slow
+     * run delays the next one.
+     */
     public static PeriodicTask atFixedRate(String name, Duration interval, Runnable work) {
         return new PeriodicTask(name, () -> interval, true, work);
     }
@@ -119,7 +124,12 @@ public final class PeriodicTask implements AutoCloseable {
             while (awaitNextRun(delay)) {
                 long startNanos = System.nanoTime();
                 run(OWN_WORK, work);
-                delay = pause.get().minusNanos(fixedRate ? System.nanoTime() - startNanos : 0);
+                delay =
+                        fixedRate
+                                ? Duration.ofNanos(
+                                        AlignedTime.next(startNanos, pause.get())
+                                                - System.nanoTime())
+                                : pause.get();
                 // Work that restores an interrupt of its own must not end the task.
                 var _ = Thread.interrupted();
             }

@@ -5,6 +5,7 @@ import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.model.AlignedTime;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -149,7 +150,7 @@ public final class MonitorScheduler implements AutoCloseable {
             while (!threads.isShutdown()) {
                 long now = System.nanoTime();
                 boolean roundStarted = now - nextRound >= 0;
-                if (roundStarted) nextRound = now + settings.interval().toNanos();
+                if (roundStarted) nextRound = roundAfter(now);
                 sendDueProbes(roundStarted, now);
                 starting.removeIf(monitor -> monitor.hasFinishedFirstRound(start, now));
                 if (starting.isEmpty()) firstRound.countDown();
@@ -164,6 +165,13 @@ public final class MonitorScheduler implements AutoCloseable {
         } finally {
             firstRound.countDown();
         }
+    }
+
+    /**
+     * Aligns the rounds with the heartbeats and the host polls, at least half an interval apart.
+     */
+    private long roundAfter(long now) {
+        return AlignedTime.next(now + settings.interval().toNanos() / 2, settings.interval());
     }
 
     /** All monitors get the same time, so that their next probes are due together. */

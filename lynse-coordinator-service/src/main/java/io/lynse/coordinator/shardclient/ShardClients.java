@@ -12,6 +12,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lynse.net.FlowControl;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.tls.Tls;
 import io.netty.channel.ChannelOption;
@@ -105,6 +106,7 @@ public final class ShardClients implements AutoCloseable {
                         node.host(),
                         node.grpcPort(),
                         node.secure() ? tls.client() : InsecureChannelCredentials.create())
+                .flowControlWindow(FlowControl.WINDOW_BYTES)
                 .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)

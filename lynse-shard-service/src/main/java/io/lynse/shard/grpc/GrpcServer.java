@@ -16,6 +16,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.config.settings.GrpcSettings;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemorySource;
+import io.lynse.net.FlowControl;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.PersistentState;
@@ -147,6 +148,7 @@ public final class GrpcServer {
                 .intercept(MisdirectedCalls.rejectedBy(credentials.hostName()))
                 .executor(calls)
                 .callExecutor(new ControlExecutorSupplier(control))
+                .flowControlWindow(FlowControl.WINDOW_BYTES)
                 .maxInboundMessageSize(GrpcWeb.REQUEST_BYTES_MAX)
                 // Coordinators and other nodes send keepalive pings on idle connections.
                 .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)

@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.net.FlowControl;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.tls.Tls;
 import io.netty.channel.ChannelOption;
@@ -97,6 +98,7 @@ public final class NodeChannels {
                                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                     Math.toIntExact(CONNECT_TIMEOUT.toMillis()))
                             .perRpcBufferLimit(RETRY_BUFFER_BYTES_MAX)
+                            .flowControlWindow(FlowControl.WINDOW_BYTES)
                             .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             // Channels between metadata owners are idle until an election, and must

@@ -3,6 +3,7 @@ package io.lynse.shard.replication;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.AlignedTime;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;

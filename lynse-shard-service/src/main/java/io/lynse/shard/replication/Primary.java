@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.AlignedTime;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;

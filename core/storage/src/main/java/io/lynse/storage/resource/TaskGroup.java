@@ -1,5 +1,7 @@
 package io.lynse.storage.resource;
 
+import io.lynse.model.AlignedTime;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +75,7 @@ public final class TaskGroup implements AutoCloseable {
     }
 
     static Duration untilNextMultiple(Duration interval, long nowNanos) {
-        return interval.minusNanos(Math.floorMod(nowNanos, interval.toNanos()));
+        return Duration.ofNanos(AlignedTime.next(nowNanos, interval) - nowNanos);
     }
 
     /** Cancels the tasks that have not started. */

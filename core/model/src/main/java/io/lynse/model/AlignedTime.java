@@ -1,17 +1,17 @@
-package io.lynse.shard.replication;
+package io.lynse.model;
 
 import java.time.Duration;
 
 /**
- * Aligns timers to the monotonic clock. The members of a process share that clock, so their timers
- * expire together and cost one wake-up.
+ * Aligns timers to the monotonic clock. The periodic work of a process then runs in one burst,
+ * which shares its wake-ups, its network packets and the CPU caches.
  */
-final class AlignedTime {
+public final class AlignedTime {
 
     private AlignedTime() {}
 
     /** Returns the first multiple of the interval after the given time, which may be negative. */
-    static long next(long nanos, Duration interval) {
+    public static long next(long nanos, Duration interval) {
         long intervalNanos = interval.toNanos();
         return nanos - Math.floorMod(nanos, intervalNanos) + intervalNanos;
     }
