@@ -90,7 +90,7 @@ public record ShardSettings(
                         min = 1_000,
                         help =
                                 "Interval between the starts of two background scans for"
-                                    + " corruption. The first scan begins at startup.")
+                                        + " corruption. The first scan begins at startup.")
                 @DefaultValue("24h")
                 Duration scrubInterval,
         // The minimum is two heartbeats.

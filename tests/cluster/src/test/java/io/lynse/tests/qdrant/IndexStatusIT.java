@@ -32,7 +32,7 @@ class IndexStatusIT {
                         "PUT",
                         PATH,
                         "{'vectors': {'size': 2, 'distance': 'Euclid'}, 'shard_number': 1,"
-                            + " 'hnsw_config': {'m': 4, 'ef_construct': 8}}")
+                                + " 'hnsw_config': {'m': 4, 'ef_construct': 8}}")
                 .orFail("create");
         upsert(rest, 0, 10);
         assertThat(indexedOnceGreen(rest)).isZero();
