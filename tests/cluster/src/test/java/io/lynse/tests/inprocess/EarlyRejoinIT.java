@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -31,11 +31,7 @@ class EarlyRejoinIT {
             throws IOException {
         int port = FreePorts.find(1).getFirst();
         Path data = directory.resolve("node");
-        Path layout =
-                Files.writeString(
-                        directory.resolve("cluster.json"),
-                        "{\"shard_groups\": [{\"name\": \"sg0\", \"primary\": \"http://127.0.0.1:%d\"}]}"
-                                .formatted(port));
+        Path layout = ClusterJson.write(directory, List.of("http://127.0.0.1:" + port));
         try (Server node = Server.node(data, "127.0.0.1", port);
                 Server coordinator = Server.coordinator(layout, directory.resolve("cache.json"))) {
             awaitWrite(coordinator, "before");
