@@ -287,7 +287,7 @@ final class LogsBenchCommand implements Callable<Integer> {
             printProgress("stopping the node, which writes a checkpoint");
             server.shutDown();
         }
-        long walBytes = SpaceUsage.fileBytes(directory.resolve("data/log"));
+        long walBytes = walBytes(directory.resolve("data"));
         long allBytes = SpaceUsage.fileBytes(directory.resolve("data"));
         int loads = warm ? 2 : 1;
         report(
@@ -296,6 +296,16 @@ final class LogsBenchCommand implements Callable<Integer> {
                 1,
                 "MB of segments per load, after a checkpoint");
         report("wal_mb", walBytes / MB, 1, "MB of write-ahead log after a checkpoint");
+    }
+
+    private long walBytes(Path data) throws IOException {
+        if (nodes == 1) return SpaceUsage.fileBytes(data.resolve("log"));
+        try (var members = Files.list(data.resolve("members"))) {
+            return members.map(member -> member.resolve("log"))
+                    .filter(Files::isDirectory)
+                    .mapToLong(SpaceUsage::fileBytes)
+                    .sum();
+        }
     }
 
     private void measureFirstLoad(
