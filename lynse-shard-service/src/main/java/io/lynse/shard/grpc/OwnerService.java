@@ -51,9 +51,9 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
 
     /**
      * The interval of empty watch events, which also bounds the time to detect a disconnected
-     * watcher.
+     * watcher. It exceeds the interval of lease renewals, so a cluster with a leader needs none.
      */
-    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+    private static final Duration HEARTBEAT = Duration.ofMillis(1100);
 
     private final MetadataOwner owner;
     private final Supplier<@Nullable String> memberOf;
