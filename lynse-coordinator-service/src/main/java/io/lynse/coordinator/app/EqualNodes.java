@@ -15,11 +15,16 @@ import io.lynse.coordinator.placement.HostRemovalService;
 import io.lynse.coordinator.placement.PlacementCollector;
 import io.lynse.coordinator.placement.PlacementLoop;
 import io.lynse.coordinator.placement.ReplicationFactorService;
+import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Adds host monitoring, placement and their routes to a {@link CoordinatorNode} in a cluster of
@@ -35,6 +40,19 @@ public class EqualNodes {
             ClusterHealth health,
             CoordinatorSettings settings) {
         return new HostMonitor(authority, shards, health, settings.coordinatorId());
+    }
+
+    @Bean
+    InitializingBean coordinatorLivenessFromHostPolls(
+            LeaseElector lease, HostMonitor monitor, MetadataAuthority authority) {
+        Predicate<String> responds =
+                name ->
+                        Optional.ofNullable(authority.image().topology())
+                                .map(topology -> topology.hosts().get(name))
+                                .flatMap(monitor::status)
+                                .filter(HostStatus::acceptsRareAnnouncements)
+                                .isPresent();
+        return () -> lease.useHostPolls(responds);
     }
 
     @Bean(initMethod = "start")

@@ -14,12 +14,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Tracks which coordinators are alive, on this coordinator's monotonic clock.
  *
  * <p>A coordinator is alive if it has sent a heartbeat within one lease duration. A heartbeat is an
  * announcement or a lease renewal, so the leader does not need to announce itself as well.
+ *
+ * <p>Each announcement is a Raft commit. Equal nodes already poll each other, so a standby
+ * announces itself rarely while the hosts of all coordinators respond. The polls cover the time
+ * between.
  *
  * <p>Times are {@link System#nanoTime} values. Not thread-safe.
  */
@@ -30,6 +35,9 @@ final class CoordinatorLiveness {
      * heartbeat. If it returns, it announces itself again.
      */
     private static final int RETIRE_AFTER_LEASES = 10;
+
+    /** The number of lease durations between two rare announcements. */
+    private static final int RARE_ANNOUNCEMENT_LEASES = 3;
 
     private record HeartbeatCounters(long announcements, LeaseEpoch leaseEpoch, long renewals) {}
 
@@ -48,6 +56,8 @@ final class CoordinatorLiveness {
     // In registration order.
     private Map<LeaseImage.Holder, Tracked> tracked = new LinkedHashMap<>();
     private @Nullable Long announcedAtNanos;
+    // Null unless the cluster consists of equal nodes.
+    private @Nullable Predicate<String> hostResponds;
 
     /**
      * Creates the tracker.
@@ -59,6 +69,11 @@ final class CoordinatorLiveness {
         leaseNanos = lease.toNanos();
         this.self = self;
         this.predecessor = predecessor;
+    }
+
+    /** See {@link LeaseElector#useHostPolls}. */
+    void useHostPolls(Predicate<String> hostResponds) {
+        this.hostResponds = hostResponds;
     }
 
     /** Records the heartbeats in a watched image or a proposal result. */
@@ -107,8 +122,21 @@ final class CoordinatorLiveness {
     /** Returns the other live coordinators. */
     List<CoordinatorImage> others(long now) {
         return tracked.values().stream()
-                .filter(other -> isOther(other) && isAlive(other, now))
+                .filter(other -> isOther(other) && mayBeAlive(other, now))
+                .filter(other -> isAlive(other, now) || respondsToPolls(other))
                 .map(Tracked::coordinator)
+                .toList();
+    }
+
+    /**
+     * Returns the URIs of the other coordinators that may be alive. Failed polls exclude no
+     * coordinator, because a leader that cannot reach a host must ask whether the others can.
+     */
+    List<String> recipients(long now) {
+        return tracked.values().stream()
+                .filter(other -> isOther(other) && mayBeAlive(other, now))
+                .map(other -> other.coordinator.uri())
+                .distinct()
                 .toList();
     }
 
@@ -155,14 +183,36 @@ final class CoordinatorLiveness {
                         .isPresent()) {
             return false;
         }
-        if (announcedAtNanos != null && now - announcedAtNanos < leaseNanos / 3) return false;
+        if (nanosUntilAnnouncement(now) > 0) return false;
         announcedAtNanos = now;
         return true;
     }
 
     /** Returns the nanoseconds until a standby must announce itself again. */
     long nanosUntilAnnouncement(long now) {
-        return announcedAtNanos == null ? 0 : announcedAtNanos + leaseNanos / 3 - now;
+        if (announcedAtNanos == null) return 0;
+        long regular = announcedAtNanos + leaseNanos / 3 - now;
+        Tracked own = tracked.get(self);
+        if (own == null || !mayAnnounceRarely(own)) return regular;
+        // Counts from the last committed heartbeat, so a failed announcement is repeated soon.
+        return Math.max(
+                regular, own.lastHeartbeatAtNanos + RARE_ANNOUNCEMENT_LEASES * leaseNanos - now);
+    }
+
+    private boolean mayAnnounceRarely(Tracked own) {
+        return own.coordinator.formatLevel() >= FormatLevel.LATEST
+                && tracked.values().stream().allMatch(this::respondsToPolls);
+    }
+
+    /** A poll identifies only the host, so it does not count if two processes share the id. */
+    private boolean respondsToPolls(Tracked entry) {
+        String id = entry.coordinator.process().coordinator();
+        return hostResponds != null
+                && hostResponds.test(id)
+                && tracked.keySet().stream()
+                                .filter(process -> process.coordinator().equals(id))
+                                .count()
+                        == 1;
     }
 
     /**
@@ -197,6 +247,11 @@ final class CoordinatorLiveness {
 
     private boolean isPredecessor(Tracked entry) {
         return entry.coordinator.process().equals(predecessor);
+    }
+
+    private boolean mayBeAlive(Tracked entry, long now) {
+        int leases = hostResponds == null ? 1 : RARE_ANNOUNCEMENT_LEASES + 1;
+        return !isPredecessor(entry) && now - entry.lastHeartbeatAtNanos < leases * leaseNanos;
     }
 
     private boolean isAlive(Tracked entry, long now) {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Announces this coordinator, and acquires, renews and releases the leader lease.
@@ -101,6 +102,16 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         awaitLeader(Deadline.after(STARTUP_WAIT));
     }
 
+    /**
+     * Replaces most announcements with the host polls of equal nodes.
+     *
+     * @param hostResponds tests whether the host of a coordinator id responds to polls and accepts
+     *     rare announcements; must not block
+     */
+    public synchronized void useHostPolls(Predicate<String> hostResponds) {
+        liveness.useHostPolls(hostResponds);
+    }
+
     @Override
     public synchronized Optional<LeaseEpoch> heldLease() {
         return closing ? Optional.empty() : core.heldLease(nanos.getAsLong());
@@ -139,6 +150,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
                 heldLease().isPresent(),
                 leader(now),
                 liveness.others(now),
+                liveness.recipients(now),
                 liveness.olderDuplicate(now).orElse(null));
     }
 

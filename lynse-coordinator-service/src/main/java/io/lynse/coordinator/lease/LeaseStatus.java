@@ -15,6 +15,7 @@ import java.util.List;
  * @param isLeader whether this coordinator is the leader
  * @param leader the holder of the current lease, or null if there is none
  * @param others the other coordinators that were seen within one lease duration
+ * @param recipients the URIs of the other coordinators that may be alive
  * @param olderDuplicate an older live process with the same id, which keeps this one from becoming
  *     the leader; null if there is none
  */
@@ -22,6 +23,7 @@ public record LeaseStatus(
         boolean isLeader,
         @Nullable Leader leader,
         List<CoordinatorImage> others,
+        List<String> recipients,
         @Nullable CoordinatorImage olderDuplicate) {
 
     /**
@@ -43,6 +45,7 @@ public record LeaseStatus(
 
     public LeaseStatus {
         others = List.copyOf(others);
+        recipients = List.copyOf(recipients);
     }
 
     /** Returns the role as shown in {@code /coordinator_status}. */

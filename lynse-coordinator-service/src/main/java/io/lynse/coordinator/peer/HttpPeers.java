@@ -74,13 +74,13 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
 
     @Override
     public void broadcast(Message message) {
-        status.get().others().forEach(other -> send(other.uri(), message));
+        status.get().recipients().forEach(uri -> send(uri, message));
     }
 
     /** The address comes from a message, so it is used only if a coordinator has announced it. */
     @Override
     public void sendTo(String uri, Message message) {
-        if (status.get().others().stream().anyMatch(other -> other.uri().equals(uri))) {
+        if (status.get().recipients().contains(uri)) {
             send(uri, message);
         }
     }

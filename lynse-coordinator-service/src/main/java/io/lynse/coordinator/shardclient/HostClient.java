@@ -159,6 +159,7 @@ public final class HostClient {
                 report.getGroups(),
                 report.getReplicationFactor(),
                 report.getVersion(),
+                report.getAcceptsRareAnnouncements(),
                 report.getStopping(),
                 report.getMembersList(),
                 report.getApplicantsList().stream().map(HostWire::host).toList(),

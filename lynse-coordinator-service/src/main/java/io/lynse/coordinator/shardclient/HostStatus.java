@@ -18,6 +18,8 @@ import java.util.Set;
  * @param clusterId the host's cluster, or empty if it has not joined one
  * @param groups the configured number of shard groups
  * @param version the host's software version
+ * @param acceptsRareAnnouncements whether the host's coordinator counts poll responses as
+ *     heartbeats
  * @param stopping whether the host is shutting down
  * @param members the names of the hosted members
  * @param applicants the hosts that have announced themselves to this host
@@ -40,6 +42,7 @@ public record HostStatus(
         int groups,
         int replicationFactor,
         String version,
+        boolean acceptsRareAnnouncements,
         boolean stopping,
         List<String> members,
         List<HostImage> applicants,

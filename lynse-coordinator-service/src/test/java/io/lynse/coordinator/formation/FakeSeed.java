@@ -145,6 +145,7 @@ final class FakeSeed {
                 groups,
                 replicationFactor,
                 "1",
+                true,
                 false,
                 List.of(),
                 applicants,

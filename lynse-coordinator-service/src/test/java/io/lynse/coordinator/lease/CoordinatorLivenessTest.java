@@ -127,6 +127,60 @@ class CoordinatorLivenessTest {
         assertThat(liveness.retireSelfCommand()).contains(new Command.RetireCoordinator(ME, 7));
     }
 
+    @Test
+    void announcesEveryThirdLeaseWhileAllHostsRespond() {
+        registerWithHostPolls();
+        assertThat(liveness.tryAnnounce(at(17.9), false)).isFalse();
+        assertThat(liveness.tryAnnounce(at(18), false)).isTrue();
+        announced(ME, 2, at(18));
+        assertThat(liveness.nanosUntilAnnouncement(at(18))).isEqualTo(at(18));
+    }
+
+    @Test
+    void repeatsAFailedRareAnnouncementAtTheRegularInterval() {
+        registerWithHostPolls();
+        assertThat(liveness.tryAnnounce(at(18), false)).isTrue();
+        assertThat(liveness.nanosUntilAnnouncement(at(18))).isEqualTo(at(2));
+    }
+
+    @Test
+    void announcesRegularlyIfAHostIsDownOrRunsAnOlderRelease() {
+        registerWithHostPolls();
+        liveness.useHostPolls(ME.coordinator()::equals);
+        assertThat(liveness.tryAnnounce(at(2), false)).isTrue();
+    }
+
+    @Test
+    void pollsDoNotCountForADuplicateId() {
+        registerWithHostPolls();
+        announced(DUPLICATE, 1, at(1));
+        assertThat(liveness.tryAnnounce(at(2), false)).isTrue();
+        assertThat(others(7)).containsExactly(OTHER);
+    }
+
+    @Test
+    void pollsCoverOnlyTheTimeBetweenRareAnnouncements() {
+        registerWithHostPolls();
+        assertThat(others(23.9)).containsExactly(OTHER);
+        assertThat(others(24)).isEmpty();
+    }
+
+    @Test
+    void coordinatorWhosePollsFailStillReceivesMessages() {
+        registerWithHostPolls();
+        liveness.useHostPolls(ME.coordinator()::equals);
+        assertThat(others(6)).isEmpty();
+        assertThat(liveness.recipients(at(23.9))).containsExactly("http://c2:1");
+        assertThat(liveness.recipients(at(24))).isEmpty();
+    }
+
+    private void registerWithHostPolls() {
+        liveness.useHostPolls(_ -> true);
+        assertThat(liveness.tryAnnounce(at(0), false)).isTrue();
+        announced(ME, 1, at(0));
+        announced(OTHER, 1, at(0));
+    }
+
     private List<LeaseImage.Holder> others(double seconds) {
         return liveness.others(at(seconds)).stream().map(CoordinatorImage::process).toList();
     }

@@ -129,6 +129,7 @@ final class HostService extends HostGrpc.HostImplBase {
                 .setGroups(self.groups())
                 .setReplicationFactor(self.replicationFactor())
                 .setVersion(self.version())
+                .setAcceptsRareAnnouncements(true)
                 .setStopping(self.stopping())
                 .addAllMembers(self.members())
                 .addAllApplicants(

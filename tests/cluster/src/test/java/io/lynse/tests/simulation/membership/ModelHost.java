@@ -289,6 +289,7 @@ final class ModelHost {
                 simulation.groups,
                 simulation.replicationFactor,
                 "simulated",
+                true,
                 false,
                 List.of(),
                 List.of(),
