@@ -1,5 +1,9 @@
 package io.lynse.engine.index.graph;
 
+import io.lynse.engine.index.kernels.RowScoringWarmUp;
+import io.lynse.engine.index.kernels.ScanOptions;
+import io.lynse.engine.index.kernels.SegmentVectors;
+
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.IORunnable;
@@ -7,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
@@ -19,7 +24,8 @@ public final class LoadedGraph {
     /** The default beam width, for which {@link #beamFactor} is measured. */
     public static final int BEAM = 64;
 
-    private static final int WARM_UP_SEARCHES = 1_000;
+    /** C2 compiles a method with a loop after 2,000 calls. */
+    private static final int WARM_UP_SEARCHES = 2_500;
 
     /** The warm-up repeats a few queries, so that it reads few vectors from disk. */
     private static final int WARM_UP_QUERIES = 32;
@@ -99,10 +105,19 @@ public final class LoadedGraph {
     public void warmUp(IORunnable checkAborted) throws IOException {
         FloatVectorValues values = vectors.values().copy();
         var limits = new Limits(BEAM, 10, 0, Integer.MAX_VALUE);
+        Optional<RowScoringWarmUp> scoring =
+                SegmentVectors.of(values)
+                        .map(
+                                mapped ->
+                                        new RowScoringWarmUp(
+                                                mapped,
+                                                new ScanOptions(vectors.metric(), limits.k)));
         for (int i = 0; i < WARM_UP_SEARCHES; i++) {
             checkAborted.run();
             int row = links.rows() / WARM_UP_QUERIES * (i % WARM_UP_QUERIES);
-            nearest(values.vectorValue(row), limits, null, new int[0]);
+            float[] query = values.vectorValue(row);
+            int[] found = nearest(query, limits, null, new int[0]);
+            if (found != null) scoring.ifPresent(kernels -> kernels.run(query, found));
         }
     }
 

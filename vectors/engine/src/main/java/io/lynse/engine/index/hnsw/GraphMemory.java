@@ -51,6 +51,9 @@ final class GraphMemory {
     /** A load alternates between the disk and the CPU, so it does not occupy a whole core. */
     private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors() + 1);
 
+    /** A smaller graph is built in less time than its warm-up would take. */
+    private static final int WARM_UP_ROWS_MIN = 20_000;
+
     private final MemoryAccount offHeap;
     private final MemoryAccount heap;
     private final MemoryAccount builds;
@@ -320,10 +323,13 @@ final class GraphMemory {
                 new LoadedGraph(
                         links, new GraphVectors(vectors, metric, codes), threads, checkAborted);
         if (file != null) file.tryWrite(new CalibratedCodes(codes, loaded.beamFactor()));
+        // The index is reported as ready only after this, so its first searches run compiled code.
+        if (links.rows() >= WARM_UP_ROWS_MIN && !warmUpRequested.getAndSet(true))
+            loaded.warmUp(checkAborted);
         return loaded;
     }
 
-    /** Stored codes skip the calibration, which would have made the JIT compile the search. */
+    /** After a restart, searches must not wait for the warm-up. */
     private void requestWarmUp(GraphReader graph, LoadedGraph loaded) {
         if (warmUpRequested.getAndSet(true)) return;
         if (!tryExecute(() -> warmUp(graph, loaded))) warmUpRequested.set(false);

@@ -119,6 +119,10 @@ public final class SegmentVectors implements AutoCloseable {
         quantized = null;
     }
 
+    MemorySegment memory() {
+        return memory;
+    }
+
     QuantizedVectors quantized() {
         return quantized(() -> false);
     }
