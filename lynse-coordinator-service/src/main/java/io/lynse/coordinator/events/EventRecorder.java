@@ -65,6 +65,7 @@ public final class EventRecorder implements AutoCloseable {
 
     private void recordHealth() {
         nextHealthCheck = Deadline.after(HEALTH_INTERVAL);
+        if (health.idleDetector().isIdle(System.nanoTime())) return;
         var snapshot =
                 HealthSnapshot.of(
                         image,

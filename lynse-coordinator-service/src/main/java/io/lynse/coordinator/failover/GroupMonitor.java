@@ -73,6 +73,8 @@ final class GroupMonitor {
     private boolean binding;
     private final Deadline formationEnd = Deadline.after(CREATION_TIMEOUT);
     private boolean formed;
+    private boolean hasData;
+    private boolean settled;
     // By address: when the first probe failed, for a member that has never responded.
     private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
     // By address: since when a node has responded without being bound.
@@ -114,9 +116,24 @@ final class GroupMonitor {
                 || (core.hasProbedAll() && now - startNanos > context.detectionTime().toNanos());
     }
 
+    /** Returns whether the latest probes show a healthy group that has nothing to replicate. */
+    boolean isSettled() {
+        return settled;
+    }
+
     /** Returns the time at which the monitor needs a tick. */
     long nextDue(long now) {
         return core.nextDue(now);
+    }
+
+    /**
+     * Skips a round of an idle cluster, and returns whether it did. The leader skips only groups
+     * without data, because a host poll cannot show that a single member hangs.
+     */
+    boolean trySkipRound(boolean isLeader, long now) {
+        if (isLeader && hasData) return false;
+        core.skipRound(now);
+        return true;
     }
 
     /** Schedules an early probe of the node, if it belongs to this group. */
@@ -224,10 +241,13 @@ final class GroupMonitor {
             NodeStatus nodeStatus =
                     isStarting(probed, now) ? status(probed).asUnknown() : status(probed);
             publish(nodeStatus);
+            NodeReport report = nodeStatus.report();
+            hasData |= report != null && (report.largestCollectionId() > 0 || report.hasStreams());
             context.health().recordReport(group, nodeStatus, now);
             if (nodeStatus.isHealthy() && probed.member().bound())
                 unboundSinceNanos.remove(probed.member().uri());
         }
+        settled = core.isSettled() && group.activeMembers().size() == group.members().size();
         for (GroupMonitorCore.Action action : actions) execute(action, group, lease);
         GroupStatus status = status(group, lease.isPresent());
         publish(status);

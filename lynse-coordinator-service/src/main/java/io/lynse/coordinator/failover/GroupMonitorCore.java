@@ -231,6 +231,27 @@ public final class GroupMonitorCore {
                         .noneMatch(member -> member.probing() || member.isDue(now));
     }
 
+    /** Returns whether the primary serves, and all members are responsive, intact and caught up. */
+    boolean isSettled() {
+        if (proposing || !(decision instanceof Keep(MemberImage primary))) return false;
+        Observation.Reported leading = monitored(primary).currentReport();
+        if (leading == null) return false;
+        for (MonitoredMember member : members.values()) {
+            Observation.Reported reported = member.currentReport();
+            if (reported == null
+                    || !reported.report().isIntact()
+                    || !reported.report().lastLsn().equals(leading.report().lastLsn()))
+                return false;
+        }
+        return true;
+    }
+
+    /** Replaces {@link Event.RoundStarted}: no routine probe is due before the next round. */
+    void skipRound(long now) {
+        long afterNextRound = now + 2 * settings.interval().toNanos();
+        for (MonitoredMember member : members.values()) member.postpone(afterNextRound);
+    }
+
     /** Returns whether every member has a probe result, successful or not. */
     public boolean hasProbedAll() {
         return members.values().stream().noneMatch(member -> member.last() == null);

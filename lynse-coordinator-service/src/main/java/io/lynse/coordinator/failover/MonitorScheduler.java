@@ -2,6 +2,7 @@ package io.lynse.coordinator.failover;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.metadata.ClusterImage;
@@ -60,6 +61,7 @@ public final class MonitorScheduler implements AutoCloseable {
 
     private final MonitorContext context;
     private final PendingAlarms alarms;
+    private final IdleDetector idleDetector;
     private final Consumer<ShardGroupId> reconciler;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<ShardGroupId, GroupMonitor> monitors = new ConcurrentHashMap<>();
@@ -71,6 +73,8 @@ public final class MonitorScheduler implements AutoCloseable {
     private final Map<ShardGroupId, Attempt> reconciled = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Attempt> failures = new ConcurrentHashMap<>();
     private final Set<ShardGroupId> reconciling = ConcurrentHashMap.newKeySet();
+    // Only the scheduler's thread uses this field.
+    private long nextFullRound = System.nanoTime();
 
     /**
      * Creates the scheduler.
@@ -85,6 +89,7 @@ public final class MonitorScheduler implements AutoCloseable {
             GroupMonitorCore.Settings settings) {
         this.context = context;
         this.alarms = context.alarms();
+        this.idleDetector = context.health().idleDetector();
         this.reconciler = reconciler;
         this.breakers = breakers;
         this.settings = settings;
@@ -108,15 +113,18 @@ public final class MonitorScheduler implements AutoCloseable {
      * hybrid clock past the stamps stored on all responsive nodes before any request is served.
      */
     public void start() {
+        idleDetector.addListener(() -> inbox.add(() -> sendDueProbes(true, System.nanoTime())));
         alarms.setListener(
                 new PendingAlarms.Listener() {
                     @Override
                     public void onNodeSuspected(String uri) {
+                        idleDetector.reset();
                         inbox.add(() -> monitors.values().forEach(monitor -> monitor.suspect(uri)));
                     }
 
                     @Override
                     public void onCatalogSuspected(ShardGroupId group) {
+                        idleDetector.reset();
                         GroupMonitor monitor = monitors.get(group);
                         if (monitor != null) wakeUp(monitor);
                     }
@@ -126,6 +134,7 @@ public final class MonitorScheduler implements AutoCloseable {
                         () -> {
                             reconciled.clear(); // another leader may have changed the groups since
                             failures.clear();
+                            idleDetector.reset();
                             monitors.values().forEach(this::wakeUp);
                         });
         // A virtual thread could wait behind CPU-bound requests.
@@ -181,7 +190,10 @@ public final class MonitorScheduler implements AutoCloseable {
                 roundStarted
                         ? new GroupMonitorCore.Event.RoundStarted()
                         : new GroupMonitorCore.Event.Tick();
+        boolean idleRound = roundStarted && startRound(now);
+        boolean isLeader = context.leadership().heldLease().isPresent();
         for (GroupMonitor monitor : monitors.values()) {
+            if (idleRound && monitor.trySkipRound(isLeader, now)) continue;
             runTask(
                     () -> {
                         if (roundStarted || now - monitor.nextDue(now) >= 0)
@@ -190,6 +202,16 @@ public final class MonitorScheduler implements AutoCloseable {
                     });
         }
         if (!probes.isEmpty()) runTask(() -> context.probe().startAll(probes, settings.interval()));
+    }
+
+    /** Starts a round, and returns whether the host polls can replace its probes. */
+    private boolean startRound(long now) {
+        for (GroupMonitor monitor : monitors.values()) {
+            if (!monitor.isSettled()) idleDetector.reset();
+        }
+        if (idleDetector.isIdle(now) && now - nextFullRound < 0) return true;
+        nextFullRound = AlignedTime.next(now, IdleDetector.REFRESH_INTERVAL);
+        return false;
     }
 
     /** Waits for a task, at most until the given time, and runs the tasks that are queued then. */
@@ -228,6 +250,7 @@ public final class MonitorScheduler implements AutoCloseable {
     public void onPeerMessage(CoordinatorPeers.Message message) {
         GroupMonitor monitor = monitors.get(message.group());
         if (monitor == null) return;
+        idleDetector.reset();
         switch (message) {
             case CoordinatorPeers.Message.MonitorEvent(_, GroupMonitorCore.Event event) -> {
                 if (inbox.size() < PEER_MESSAGES_MAX)

@@ -85,6 +85,10 @@ final class MonitoredMember {
         if (dueAtNanos - soon > 0) dueAtNanos = soon;
     }
 
+    void postpone(long untilNanos) {
+        if (!probing) dueAtNanos = untilNanos;
+    }
+
     void requestProbe(String requester, long now) {
         requesters.put(requester, now);
         expedite(now, 0);

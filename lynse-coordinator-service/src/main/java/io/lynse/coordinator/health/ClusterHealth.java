@@ -31,6 +31,7 @@ public final class ClusterHealth {
     /** A read on a replica waits until the replica has applied all committed entries. */
     private static final Duration READ_LAG_MAX = Duration.ofMillis(500);
 
+    private final IdleDetector idleDetector = new IdleDetector();
     private final Set<String> lagging = ConcurrentHashMap.newKeySet();
     private final Map<String, NodeStatus> nodes = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, GroupStatus> groups = new ConcurrentHashMap<>();
@@ -42,6 +43,11 @@ public final class ClusterHealth {
     private volatile Supplier<Optional<UploadReport>> imageUploads = Optional::empty;
     private volatile boolean hasStreams;
     private volatile boolean advisesRestore;
+
+    /** Returns the detector that shows whether these results stay valid without new probes. */
+    public IdleDetector idleDetector() {
+        return idleDetector;
+    }
 
     public void put(NodeStatus status) {
         NodeReport report = status.report();

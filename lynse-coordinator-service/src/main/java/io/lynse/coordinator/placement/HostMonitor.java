@@ -2,9 +2,11 @@ package io.lynse.coordinator.placement;
 
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.FanOut;
+import io.lynse.coordinator.shardclient.HostClient;
 import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseException;
@@ -25,6 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +47,9 @@ public final class HostMonitor implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+    /** A poll that replaces probes must fail early, so that the probes of a hung host start. */
+    private static final Duration IDLE_POLL_TIMEOUT = Duration.ofMillis(200);
 
     /**
      * The result of polling one host.
@@ -179,7 +185,33 @@ public final class HostMonitor implements AutoCloseable {
         contacts.keySet().retainAll(hosts.keySet());
         List<String> voters = isRaftLeader(hosts.get(ownName)) ? authority.owners() : List.of();
         FanOut.callAll(hosts.values(), host -> update(host, image.clusterId(), voters));
+        updateIdleDetector(image, hosts.values());
+        if (idleDetector().isIdle(System.nanoTime()) && timeouts.sinceNanos().isEmpty()) return;
         timeouts = timeouts.observe(stalledMembers(view(image)), System.nanoTime());
+    }
+
+    IdleDetector idleDetector() {
+        return health.idleDetector();
+    }
+
+    private void updateIdleDetector(ClusterImage image, Collection<HostImage> hosts) {
+        var digests = new HashMap<String, Long>();
+        for (HostImage host : hosts) {
+            contact(host)
+                    .filter(
+                            contact ->
+                                    contact.liveness() == HostLiveness.UP
+                                            && contact.failure().isEmpty())
+                    .map(HostContact::status)
+                    .map(HostStatus::membersDigest)
+                    .ifPresent(digest -> digests.put(host.name(), digest));
+        }
+        if (digests.size() == hosts.size() && authority.quorumHealth().hasQuorum()) {
+            var poll = new IdleDetector.Poll(image.metaEpoch(), image.lease().epoch(), digests);
+            idleDetector().record(poll, System.nanoTime());
+        } else {
+            idleDetector().reset();
+        }
     }
 
     private boolean isRaftLeader(@Nullable HostImage host) {
@@ -238,7 +270,7 @@ public final class HostMonitor implements AutoCloseable {
             HostImage host, String clusterId, List<String> voters, HostContact before) {
         HostStatus status;
         try {
-            status = shards.host(host.uri()).poll(clusterId, voters, Deadline.after(POLL_TIMEOUT));
+            status = requestStatus(shards.host(host.uri()), clusterId, voters);
         } catch (LynseException failure) {
             return before.failed(failure.error().message());
         }
@@ -247,6 +279,17 @@ public final class HostMonitor implements AutoCloseable {
         }
         return new HostContact(
                 host.nodeId(), System.nanoTime(), livenessOf(status, clusterId), status, "");
+    }
+
+    private HostStatus requestStatus(HostClient host, String clusterId, List<String> voters) {
+        if (idleDetector().isIdle(System.nanoTime())) {
+            try {
+                return host.poll(clusterId, voters, true, Deadline.after(IDLE_POLL_TIMEOUT));
+            } catch (LynseException slowOrDown) {
+                idleDetector().reset();
+            }
+        }
+        return host.poll(clusterId, voters, false, Deadline.after(POLL_TIMEOUT));
     }
 
     private static HostLiveness livenessOf(HostStatus status, String clusterId) {

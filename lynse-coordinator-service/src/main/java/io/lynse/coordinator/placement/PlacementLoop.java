@@ -2,6 +2,7 @@ package io.lynse.coordinator.placement;
 
 import io.lynse.coordinator.admin.MinActiveMembersService;
 import io.lynse.coordinator.admin.SwitchoverService;
+import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.placement.PlacementAction.MovePrimary;
@@ -63,6 +64,7 @@ public final class PlacementLoop implements AutoCloseable {
     }
 
     public void start() {
+        monitor.idleDetector().addListener(task::wake);
         task.startNow();
     }
 
@@ -72,7 +74,10 @@ public final class PlacementLoop implements AutoCloseable {
     }
 
     private Duration pause() {
-        return idle ? IDLE_INTERVAL : INTERVAL;
+        if (!idle) return INTERVAL;
+        return monitor.idleDetector().isIdle(System.nanoTime())
+                ? IdleDetector.REFRESH_INTERVAL
+                : IDLE_INTERVAL;
     }
 
     private void runOnce() {

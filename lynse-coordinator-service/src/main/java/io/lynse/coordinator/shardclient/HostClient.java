@@ -65,13 +65,16 @@ public final class HostClient {
      *
      * @param voters the voters' URIs, with which a wiped seed finds its cluster; empty unless the
      *     caller's host is the Raft leader
+     * @param replacesProbes whether the caller omits probes while the members' digest is unchanged
      */
-    public HostStatus poll(String clusterId, List<String> voters, Deadline deadline) {
+    public HostStatus poll(
+            String clusterId, List<String> voters, boolean replacesProbes, Deadline deadline) {
         long requestedAtNanos = System.nanoTime();
         return call(
                 DescribeHostRequest.newBuilder()
                         .setPollingClusterId(clusterId)
                         .addAllPollingVoters(voters)
+                        .setReplacesProbes(replacesProbes)
                         .build(),
                 deadline,
                 report -> {
@@ -173,6 +176,7 @@ public final class HostClient {
                 report.getCpuLoad(),
                 MemoryWire.usage(report.getMemoryList()),
                 report.getPollingClusterId(),
-                report.getPollingVotersList());
+                report.getPollingVotersList(),
+                report.hasMembersDigest() ? report.getMembersDigest() : null);
     }
 }

@@ -31,6 +31,7 @@ import java.util.Set;
  * @param pollingClusterId the cluster that polled the host recently, or empty if none did
  * @param pollingVoters the URIs of that cluster's voters; empty unless it is another cluster than
  *     the host's, and has a quorum
+ * @param membersDigest a hash of the state of its members, or null if the host does not report it
  */
 public record HostStatus(
         String name,
@@ -54,7 +55,8 @@ public record HostStatus(
         double cpuLoad,
         List<MemoryUsage> memory,
         String pollingClusterId,
-        List<String> pollingVoters) {
+        List<String> pollingVoters,
+        @Nullable Long membersDigest) {
 
     public HostStatus {
         seeds = List.copyOf(seeds);

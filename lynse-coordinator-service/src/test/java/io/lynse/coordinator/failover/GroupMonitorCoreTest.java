@@ -68,6 +68,29 @@ class GroupMonitorCoreTest {
     }
 
     @Test
+    void skippedRoundDelaysOnlyRoutineProbes() {
+        probeHealthy(core, LEADER);
+        core.skipRound(at(1000));
+
+        assertThat(tick(1500, LEADER)).isEmpty();
+        assertThat(core.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(1600)))
+                .containsExactly(new Action.Probe(A));
+        assertThat(core.onEvent(new Event.RoundStarted(), group, LEADER, at(2000)))
+                .containsExactly(new Action.Probe(B));
+    }
+
+    @Test
+    void groupIsSettledOnlyWhileEveryMemberResponds() {
+        assertThat(core.isSettled()).isFalse();
+        probeHealthy(core, LEADER);
+        assertThat(core.isSettled()).isTrue();
+
+        tick(1000, LEADER);
+        probed(B, UNRESPONSIVE, 1001, LEADER);
+        assertThat(core.isSettled()).isFalse();
+    }
+
+    @Test
     void replacesDeadPrimaryAfterThreeRefusedConnections() {
         probeHealthy(core, LEADER);
         tick(1000, LEADER);

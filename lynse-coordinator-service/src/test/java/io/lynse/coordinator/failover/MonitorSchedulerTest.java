@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
@@ -22,6 +23,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.HybridClock;
@@ -36,6 +38,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -80,6 +83,42 @@ class MonitorSchedulerTest {
                 assertThat(attempts.get())
                         .as("one attempt, or a few if the machine paused")
                         .isLessThan(PROBES / 4);
+            }
+        }
+    }
+
+    @Test
+    void idleClusterOmitsProbesOfAnEmptyGroupUntilARequestFails() {
+        try (var _ = new FakeShard(NODE, "node");
+                var shards = ShardClients.overChannels(FakeShard::channel)) {
+            NodeProbe probe = NodeProbe.over(shards, Tls.NONE);
+            NodeProbe counted =
+                    (uri, assignment, _) -> {
+                        probes.incrementAndGet();
+                        return probe.probe(uri, assignment, LONG);
+                    };
+            MonitorContext context = context(counted, shards, LONG);
+            var interval = Duration.ofMillis(20);
+            try (var scheduler =
+                    new MonitorScheduler(
+                            context,
+                            NodeBreaker.registry(3),
+                            _ -> {},
+                            new GroupMonitorCore.Settings(interval, true))) {
+                scheduler.start();
+                var poll = new IdleDetector.Poll(1, LeaseEpoch.NONE, Map.of());
+                long neverExpires = System.nanoTime() + Duration.ofDays(1).toNanos();
+                await().atMost(LONG)
+                        .during(interval.multipliedBy(PROBES))
+                        .until(
+                                () -> {
+                                    health.idleDetector().record(poll, neverExpires);
+                                    return probes.getAndSet(0) == 0;
+                                });
+
+                context.alarms().reportNode(NODE);
+
+                await().atMost(LONG).until(() -> probes.get() >= PROBES);
             }
         }
     }

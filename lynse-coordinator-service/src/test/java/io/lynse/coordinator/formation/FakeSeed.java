@@ -157,6 +157,7 @@ final class FakeSeed {
                 0,
                 List.of(),
                 pollingClusterId,
-                pollingVoters);
+                pollingVoters,
+                null);
     }
 }

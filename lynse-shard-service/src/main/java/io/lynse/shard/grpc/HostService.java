@@ -119,6 +119,10 @@ final class HostService extends HostGrpc.HostImplBase {
         HostDescription self = description.get();
         var report = HostReport.newBuilder();
         if (request.hasPollingClusterId()) report.setOwnerReport(owner.report().toByteString());
+        if (!isForeign(request.getPollingClusterId())) {
+            report.setMembersDigest(
+                    members.stateDigest(self.members(), request.getReplacesProbes()));
+        }
         if (self.disk() != null) report.setDisk(HostWire.disk(self.disk()));
         return report.setName(self.name())
                 .setNodeId(self.nodeId().value())

@@ -103,6 +103,11 @@ public final class MemberEndpoint implements AutoCloseable {
         return handler.startCall(call, headers);
     }
 
+    /** Returns a hash of the member's state, or 0 if the member is stopping. Never blocks. */
+    int stateDigest(boolean replacesProbe) {
+        return requests.isRejecting() ? 0 : shard.stateDigest(replacesProbe);
+    }
+
     /** Starts a probe without blocking. Returns empty if the member is stopping. */
     Optional<CompletableFuture<ProbeReply>> startProbe(ProbeRequest request, Deadline deadline) {
         return requests.isRejecting()

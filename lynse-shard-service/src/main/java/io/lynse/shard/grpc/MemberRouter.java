@@ -15,6 +15,7 @@ import io.lynse.wire.v1.MemberProbe;
 import io.lynse.wire.v1.ProbeReply;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -63,6 +64,16 @@ record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
                         + " is not running on this node; it is starting, has failed or has"
                         + " moved",
                 RETRY_AFTER);
+    }
+
+    /** Returns a hash of the state of the named members. Never blocks. */
+    long stateDigest(List<String> names, boolean replacesProbes) {
+        long digest = 0;
+        for (String name : names) {
+            MemberEndpoint endpoint = members.apply(name).orElse(null);
+            if (endpoint != null) digest = 31 * digest + endpoint.stateDigest(replacesProbes);
+        }
+        return digest;
     }
 
     /** Starts the probe of one member without blocking. */

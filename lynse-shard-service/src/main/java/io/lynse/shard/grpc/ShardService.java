@@ -22,6 +22,7 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.shard.backup.CheckpointImage;
 import io.lynse.shard.entry.EncodedEntry;
@@ -146,6 +147,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final BlobHandlers blobs;
     private final GenerationHandlers generations;
     private final ColdIndexes coldIndexes;
+    private volatile int lastProbeDigest;
 
     /**
      * Creates the service.
@@ -612,6 +614,22 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         });
     }
 
+    /**
+     * Returns a hash of this member's state, without blocking or waking the member's thread. The
+     * state that only a probe can read is that of the latest probe, so the leader's findings reach
+     * the other coordinators.
+     */
+    int stateDigest(boolean replacesProbe) {
+        if (replacesProbe) member.onProbeOmitted();
+        return Objects.hash(
+                lastProbeDigest,
+                engine.appliedLsn(),
+                engine.quarantine(),
+                engine.health().isFull(),
+                membership.state().leadingEpoch(),
+                member.isDraining());
+    }
+
     /** Records the lease of a probe, and returns its view. */
     private @Nullable GroupView acceptProbe(ProbeRequest request) {
         var view =
@@ -672,12 +690,23 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {
             response.setFiles(rebuildProgress(rebuild));
         }
-        if (uploader != null)
-            uploader.report().map(UploadWire::message).ifPresent(response::setUploads);
+        Optional<UploadReport> uploads = uploader == null ? Optional.empty() : uploader.report();
+        uploads.map(UploadWire::message).ifPresent(response::setUploads);
         if (report.leads()) response.setCompared(checksumStatus(report));
         viewResult
                 .unreached()
                 .forEach((uri, reason) -> response.addUnreached(unreached(uri, reason)));
+        lastProbeDigest =
+                Objects.hash(
+                        report.leads(),
+                        report.unverified(),
+                        report.integrity(),
+                        report.problem(),
+                        report.agreed(),
+                        report.divergence(),
+                        viewResult.unreached(),
+                        cold,
+                        uploads);
         return response;
     }
 

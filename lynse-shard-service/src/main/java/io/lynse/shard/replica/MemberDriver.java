@@ -512,6 +512,11 @@ public final class MemberDriver implements AutoCloseable {
         return current == null ? null : current.member().readableFence();
     }
 
+    /** Records that a coordinator omitted a probe, but would notice a shutdown. */
+    public void onProbeOmitted() {
+        shutdown.onProbe();
+    }
+
     /** Returns whether this node is shutting down. */
     public boolean isDraining() {
         return shutdown.begun();

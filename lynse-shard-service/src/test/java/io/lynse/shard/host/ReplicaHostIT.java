@@ -126,6 +126,22 @@ class ReplicaHostIT {
     }
 
     @Test
+    void membersDigestChangesWithAWriteButNotWithARepeatedProbe() {
+        var poll = DescribeHostRequest.newBuilder().setPollingClusterId(CLUSTER).build();
+        probe(FIRST, view(FIRST).build());
+        createDatabase(FIRST, "first");
+        probe(FIRST, view(FIRST).build());
+        long before = describe(poll).getMembersDigest();
+
+        probe(FIRST, view(FIRST).build());
+        assertThat(describe(poll).getMembersDigest()).isEqualTo(before);
+
+        createDatabase(FIRST, "second");
+        eventually().until(() -> describe(poll).getMembersDigest() != before);
+        assertThat(describe().hasMembersDigest()).isFalse();
+    }
+
+    @Test
     void oneCallDeliversViewsAndReportsEachMember() {
         var request = ProbeMembersRequest.newBuilder();
         request.addProbesBuilder()

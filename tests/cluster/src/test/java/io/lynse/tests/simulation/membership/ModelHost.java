@@ -301,6 +301,7 @@ final class ModelHost {
                 0,
                 List.of(),
                 poll.clusterId(),
-                poll.voters());
+                poll.voters(),
+                null);
     }
 }
