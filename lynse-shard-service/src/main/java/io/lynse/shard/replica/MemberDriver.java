@@ -115,6 +115,7 @@ public final class MemberDriver implements AutoCloseable {
         return new ReplicationSettings(
                 replicationTimeout,
                 defaults.heartbeat(),
+                defaults.idleDelay(),
                 defaults.retry(),
                 defaults.snapshotTimeout(),
                 defaults.handOverTimeout(),

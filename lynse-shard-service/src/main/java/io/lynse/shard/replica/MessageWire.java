@@ -95,19 +95,21 @@ final class MessageWire {
                     out.setStream(stream)
                             .setGap(MemberMessage.Gap.newBuilder().setNext(next.value()))
                             .build();
-            case Commit(_, long stream, var committed) ->
+            case Commit(_, long stream, var committed, boolean idle) ->
                     out.setStream(stream)
                             .setCommit(
                                     MemberMessage.CommitMark.newBuilder()
+                                            .setIdle(idle)
                                             .setCommitted(committed.value()))
                             .build();
-            case Ack(_, long stream, var durable, var next, int frames) ->
+            case Ack(_, long stream, var durable, var next, int frames, boolean idle) ->
                     out.setStream(stream)
                             .setAck(
                                     MemberMessage.Ack.newBuilder()
                                             .setDurable(durable.value())
                                             .setNext(next.value())
-                                            .setFrames(frames))
+                                            .setFrames(frames)
+                                            .setIdle(idle))
                             .build();
             case Corrupt(_, long stream) ->
                     out.setStream(stream)
@@ -196,14 +198,20 @@ final class MessageWire {
             case TAKE_FILES -> new SnapshotRequired(fence, stream);
             case FRAME -> frame(fence, stream, message.getFrame());
             case GAP -> new Gap(fence, stream, new Lsn(message.getGap().getNext()));
-            case COMMIT -> new Commit(fence, stream, new Lsn(message.getCommit().getCommitted()));
+            case COMMIT ->
+                    new Commit(
+                            fence,
+                            stream,
+                            new Lsn(message.getCommit().getCommitted()),
+                            message.getCommit().getIdle());
             case ACK ->
                     new Ack(
                             fence,
                             stream,
                             new Lsn(message.getAck().getDurable()),
                             new Lsn(message.getAck().getNext()),
-                            nonNegative(message.getAck().getFrames()));
+                            nonNegative(message.getAck().getFrames()),
+                            message.getAck().getIdle());
             case DAMAGED -> new Corrupt(fence, stream);
             case COMPARE ->
                     new Compare(

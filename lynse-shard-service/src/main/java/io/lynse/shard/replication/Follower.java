@@ -59,6 +59,8 @@ final class Follower {
     private @Nullable Compare lastCompare; // the latest comparison request
     // When the follower last reported that the snapshot transfer is in progress.
     private long progressReportedAtNanos;
+    private boolean idle; // the follower has accepted the idle interval
+    private long graceEndNanos; // while idle, the primary's silence counts from this time
 
     /**
      * Responds to a {@link Hello} whose epoch has already been persisted.
@@ -118,7 +120,18 @@ final class Follower {
         return phase == Phase.FETCHING_SNAPSHOT;
     }
 
+    boolean isIdle() {
+        return idle;
+    }
+
+    /** Returns the time since the last contact, without the grace period of an idle heartbeat. */
+    long silenceNanos(long contactAtNanos, long now) {
+        long elapsed = now - contactAtNanos;
+        return idle ? Math.max(0, Math.min(elapsed, now - graceEndNanos)) : elapsed;
+    }
+
     void onMessage(ReplicationMessage message, long now, Effects out) {
+        boolean wasRefused = refused;
         refused = false;
         switch (message) {
             case Accept(_, long number, Lsn keep, Lsn end)
@@ -135,7 +148,7 @@ final class Follower {
             }
             case Frame frame when frame.stream() == stream && phase == Phase.RUNNING ->
                     frame(frame, now, out);
-            case Commit(_, long number, Lsn committed)
+            case Commit(_, long number, Lsn committed, boolean idleOffered)
                     when number == stream && phase == Phase.RUNNING -> {
                 // The commit of entries that were just acknowledged needs no response. A heartbeat
                 // repeats the committed LSN, so it still recovers a lost acknowledgement.
@@ -143,11 +156,14 @@ final class Follower {
                         committed.compareTo(announcedCommit) > 0
                                 && committed.compareTo(log.durable()) <= 0;
                 updateCommit(committed, out);
-                if (!acknowledged) acknowledge(out);
+                // A heartbeat after a refused connection may be the last one of a dead primary.
+                idle = idleOffered && !wasRefused;
+                graceEndNanos = now + settings.idleGraceNanos();
+                if (!acknowledged) acknowledge(idle, out);
             }
             // A transfer can outlast the primary's timeout for an unresponsive member, and a new
             // stream would restart the transfer.
-            case Commit(_, long number, _)
+            case Commit(_, long number, _, _)
                     when number == stream
                             && phase == Phase.FETCHING_SNAPSHOT
                             && now - progressReportedAtNanos
@@ -181,6 +197,7 @@ final class Follower {
 
     void onConnectionRefused(MemberImage to) {
         refused |= to.equals(primary);
+        if (refused) idle = false;
     }
 
     boolean refused() {
@@ -292,6 +309,7 @@ final class Follower {
     }
 
     private void frame(Frame frame, long now, Effects out) {
+        idle = false;
         Lsn next = log.last().next();
         if (frame.lsn().compareTo(next) > 0
                 || frame.lsn().equals(next) && frame.index() > framesReceived) {
@@ -338,6 +356,10 @@ final class Follower {
     }
 
     private void acknowledge(Effects out) {
+        acknowledge(false, out);
+    }
+
+    private void acknowledge(boolean acceptsIdle, Effects out) {
         // A follower that applies slowly also delays its acknowledgements. This limits the backlog
         // that it must apply if it is promoted.
         Lsn ackLimit = new Lsn(log.applied().value() + settings.applyLagMax());
@@ -350,6 +372,7 @@ final class Follower {
                         stream,
                         ackThrottled ? ackLimit : log.durable(),
                         log.last().next(),
-                        framesReceived));
+                        framesReceived,
+                        acceptsIdle));
     }
 }

@@ -41,12 +41,15 @@ final class FollowerProgress {
     private long lastProgressAtNanos;
     private @Nullable Lsn shippedFrom; // the LSN from which the log was last sent on this stream
     private long shippedAtNanos;
+    private boolean idle; // the member's last acknowledgement accepted the idle interval
+    private long graceEndNanos; // the member's silence before this time was expected
 
     FollowerProgress(MemberImage member, long streamNumber, long now) {
         this.member = member;
         restart(streamNumber, now);
         lastProgressAtNanos = now;
         lastResponseAtNanos = now;
+        graceEndNanos = now;
     }
 
     /**
@@ -60,6 +63,7 @@ final class FollowerProgress {
         frames = 0;
         next = Lsn.NONE;
         shippedFrom = null;
+        endIdle(now);
         streamActiveAtNanos = now;
     }
 
@@ -100,8 +104,23 @@ final class FollowerProgress {
         return streamActiveAtNanos;
     }
 
-    long lastResponseAtNanos() {
-        return lastResponseAtNanos;
+    /** Returns the time since the member's last message, without the idle grace period. */
+    long silenceNanos(long now) {
+        return Math.min(now - lastResponseAtNanos, now - graceEndNanos);
+    }
+
+    boolean isIdle() {
+        return idle;
+    }
+
+    void beginIdle(long graceEndNanos) {
+        idle = true;
+        this.graceEndNanos = graceEndNanos;
+    }
+
+    void endIdle(long now) {
+        idle = false;
+        if (graceEndNanos - now > 0) graceEndNanos = now;
     }
 
     long lastProgressAtNanos() {
@@ -133,6 +152,7 @@ final class FollowerProgress {
      */
     void refused(long now) {
         refused = true;
+        endIdle(now);
         if (phase != Phase.FETCHING_SNAPSHOT) return;
         phase = Phase.AWAITING_REPORT;
         streamActiveAtNanos = now;

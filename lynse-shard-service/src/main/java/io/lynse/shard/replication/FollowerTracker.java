@@ -91,6 +91,16 @@ final class FollowerTracker {
         return true;
     }
 
+    /** Returns whether every member has accepted the idle interval and is still responding. */
+    boolean allAcceptIdleInterval(long now) {
+        for (FollowerProgress stream : all()) {
+            if (!stream.isIdle() || settings.isHeartbeatOverdue(stream.silenceNanos(now))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     void announceCommit(Lsn committed, Effects out) {
         for (FollowerProgress stream : all()) {
             if (stream.isRunning()) {
@@ -105,15 +115,24 @@ final class FollowerTracker {
      * shows that it needs a snapshot.
      *
      * @param heartbeatDue whether a heartbeat is due
+     * @param idle whether a heartbeat offers the idle interval
      * @param first the first LSN that the log retains
      */
-    void tick(boolean heartbeatDue, Lsn committed, Lsn first, Lsn end, long now, Effects out) {
+    void tick(
+            boolean heartbeatDue,
+            boolean idle,
+            Lsn committed,
+            Lsn first,
+            Lsn end,
+            long now,
+            Effects out) {
         for (FollowerProgress stream : all()) {
             boolean needsTrimmedEntry = stream.isRunning() && stream.next().compareTo(first) < 0;
             if (needsTrimmedEntry || isUnresponsive(stream, now)) {
                 startStream(stream, now, out);
             } else if (heartbeatDue && stream.phase() != FollowerProgress.Phase.CORRUPT) {
-                out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
+                out.send(
+                        stream.member(), new Commit(fence, stream.streamNumber(), committed, idle));
             }
             boolean stalled =
                     stream.isRunning()
@@ -142,7 +161,7 @@ final class FollowerTracker {
         long idleNanos = now - stream.streamActiveAtNanos();
         return switch (stream.phase()) {
             case AWAITING_REPORT, CORRUPT -> idleNanos >= settings.retry().toNanos();
-            case RUNNING -> idleNanos >= 2 * settings.replicationTimeout().toNanos();
+            case RUNNING -> stream.silenceNanos(now) >= 2 * settings.replicationTimeout().toNanos();
             case FETCHING_SNAPSHOT -> idleNanos >= settings.snapshotTimeout().toNanos();
         };
     }

@@ -165,25 +165,55 @@ public final class MemberCore {
      * postpones a tick that is already scheduled.
      */
     public long nextTickNanos(long nanos) {
+        if (usesIdleInterval(nanos)) {
+            long idleTickAtNanos = AlignedTime.next(nanos, settings.idleHeartbeat());
+            // A follower needs no earlier tick, because the transport reports a dead primary.
+            if (isIdleUntil(primary != null ? idleTickAtNanos : nanos)) return idleTickAtNanos;
+        }
         long heartbeatAtNanos = AlignedTime.next(nanos, settings.heartbeat());
         return isIdleUntil(heartbeatAtNanos)
                 ? heartbeatAtNanos
                 : AlignedTime.next(nanos, TIMER_RESOLUTION);
     }
 
+    private boolean usesIdleInterval(long nanos) {
+        return primary != null
+                ? primary.usesIdleInterval(nanos)
+                : follower != null && follower.isIdle();
+    }
+
+    /** Returns how long the primary has been silent, without the idle grace period. */
+    private long primarySilenceNanos(long nanos) {
+        return follower == null
+                ? nanos - lastPrimaryContactAtNanos
+                : follower.silenceNanos(lastPrimaryContactAtNanos, nanos);
+    }
+
+    /**
+     * Returns the silence that the coordinator compares with its detection time. A punctual idle
+     * primary must not appear lost, even if that time is short. Once a heartbeat is overdue, the
+     * grace period counts too, so that it does not delay the failover.
+     */
+    private Duration reportedPrimarySilence(long nanos) {
+        long silenceNanos = primarySilenceNanos(nanos);
+        return Duration.ofNanos(
+                settings.isHeartbeatOverdue(silenceNanos)
+                        ? nanos - lastPrimaryContactAtNanos
+                        : silenceNanos);
+    }
+
     private boolean isIdleUntil(long nanos) {
         if (!reads.isEmpty() || !log.applied().equals(log.last())) return false;
         if (primary != null) return primary.isIdleUntil(nanos);
-        return follower == null
-                || nanos - lastPrimaryContactAtNanos <= 2 * settings.heartbeat().toNanos();
+        return follower == null || primarySilenceNanos(nanos) <= 2 * settings.heartbeat().toNanos();
     }
 
     /**
      * Returns whether this member is a follower and has received a message from its primary within
-     * the given duration.
+     * the given duration, which the idle grace period extends.
      */
     public boolean hasPrimaryContact(Duration within, long nanos) {
-        return follower != null && nanos - lastPrimaryContactAtNanos < within.toNanos();
+        return follower != null && primarySilenceNanos(nanos) < within.toNanos();
     }
 
     /** Returns whether a checkpoint from the object store may replace this member's data. */
@@ -218,9 +248,7 @@ public final class MemberCore {
                 log.last(),
                 log.applied(),
                 !verified,
-                primary != null
-                        ? Duration.ZERO
-                        : Duration.ofNanos(nanos - lastPrimaryContactAtNanos),
+                primary != null ? Duration.ZERO : reportedPrimarySilence(nanos),
                 follower != null && follower.refused(),
                 primary != null && primary.isHandedOver(),
                 failure != null ? DataIntegrity.UNCERTAIN : integrity,
@@ -439,7 +467,7 @@ public final class MemberCore {
     private boolean canConfirmReads(Follower from, long nanos) {
         return from.isRunning()
                 && !from.refused()
-                && nanos - lastPrimaryContactAtNanos < settings.replicationTimeout().toNanos();
+                && primarySilenceNanos(nanos) < settings.replicationTimeout().toNanos();
     }
 
     /**
@@ -600,7 +628,7 @@ public final class MemberCore {
         reads.expire(nanos, out);
         long heartbeatNanos = settings.heartbeat().toNanos();
         if (follower != null
-                && nanos - lastPrimaryContactAtNanos >= 2 * heartbeatNanos
+                && settings.isHeartbeatOverdue(primarySilenceNanos(nanos))
                 && nanos - probedAtNanos >= heartbeatNanos) {
             probedAtNanos = nanos;
             follower.probePrimary(out);

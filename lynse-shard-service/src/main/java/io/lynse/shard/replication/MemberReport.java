@@ -21,7 +21,8 @@ import java.time.Duration;
  * @param unverified whether the member has neither been the primary nor caught up with one since it
  *     started, so that its disk may be an old copy
  * @param sincePrimaryContact the time since the last message from the current primary, or since
- *     startup if there was none; zero on a primary
+ *     startup if there was none; zero on a primary. The idle grace period counts only once a
+ *     heartbeat is overdue.
  * @param primaryRefusedConnection whether a connection to the primary was refused since then, which
  *     means that its process is down
  * @param handedOver whether a switchover can proceed: all entries are committed and new writes are

@@ -54,6 +54,7 @@ final class Primary {
 
     private Lsn committed;
     private long heartbeatAtNanos;
+    private long appendedAtNanos; // the last append, or the start of the epoch
     private boolean handingOver;
     private long handOverUntil;
     private boolean outvoted;
@@ -87,6 +88,7 @@ final class Primary {
         joining = new JoiningReplica(settings, inherited, now);
         repair = new ReplicaRepair(fence, log, followers, inSyncTracker, comparisons, promotion);
         heartbeatAtNanos = now;
+        appendedAtNanos = now;
         followers.updateMembers(promotion, now, out);
         maybeAdvanceCommit(out);
     }
@@ -323,13 +325,32 @@ final class Primary {
                 && followers.isIdleUntil(nanos, log.last());
     }
 
+    /** Returns whether heartbeats are currently sent at the idle interval. */
+    boolean usesIdleInterval(long now) {
+        return offersIdleInterval(now) && followers.allAcceptIdleInterval(now);
+    }
+
+    private boolean offersIdleInterval(long now) {
+        return now - appendedAtNanos >= settings.idleDelay().toNanos()
+                && committed.equals(log.last())
+                && isIdleUntil(now);
+    }
+
     void tick(long now, Effects out) {
         if (handingOver && now - handOverUntil >= 0) handingOver = false;
         writes.expire(now, out);
         reads.expire(now, out);
-        boolean heartbeatDue = now - AlignedTime.next(heartbeatAtNanos, settings.heartbeat()) >= 0;
+        Duration interval = usesIdleInterval(now) ? settings.idleHeartbeat() : settings.heartbeat();
+        boolean heartbeatDue = now - AlignedTime.next(heartbeatAtNanos, interval) >= 0;
         if (heartbeatDue) heartbeatAtNanos = now;
-        followers.tick(heartbeatDue, committed, log.first(), log.last(), now, out);
+        followers.tick(
+                heartbeatDue,
+                offersIdleInterval(now),
+                committed,
+                log.first(),
+                log.last(),
+                now,
+                out);
         if (joining.tick(committed, now)) maybeAdvanceCommit(out);
         maybeAppendChecksum(now, out);
         reads.retryConfirmations(heartbeatDue, followers.all(), inSyncSet(), self, out);
@@ -349,6 +370,7 @@ final class Primary {
             // The progress timeout starts now for each member that had the whole log.
             if (stream.durable().equals(log.last())) stream.expectProgress(now);
         }
+        appendedAtNanos = now;
         Lsn entry = log.last().next();
         log.append(fence.epoch(), entry, id);
         return entry;
@@ -410,6 +432,11 @@ final class Primary {
         // A delayed Ack for data that is being replaced.
         if (firstAck && stream.phase() == FollowerProgress.Phase.FETCHING_SNAPSHOT) return;
         stream.markRunning();
+        if (ack.idle()) {
+            stream.beginIdle(now + settings.idleGraceNanos());
+        } else {
+            stream.endIdle(now);
+        }
         boolean advanced = stream.onAck(ack.durable(), ack.next(), ack.frames(), now);
         if (firstAck) followers.ship(stream, stream.keep().next(), now, out);
         if (advanced) maybeAdvanceCommit(out);
@@ -475,7 +502,7 @@ final class Primary {
             }
             // A dead replica left in the in-sync set would keep a restarted primary waiting for it
             // as a witness.
-            if (now - stream.lastResponseAtNanos()
+            if (stream.silenceNanos(now)
                     >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) {
                 return member;
             }

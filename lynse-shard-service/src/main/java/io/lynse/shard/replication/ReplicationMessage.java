@@ -81,8 +81,17 @@ public sealed interface ReplicationMessage {
      */
     record Gap(Fence fence, long stream, Lsn next) implements ReplicationMessage {}
 
-    /** The primary's heartbeat, with its committed LSN. */
-    record Commit(Fence fence, long stream, Lsn committed) implements ReplicationMessage {}
+    /**
+     * The primary's heartbeat, with its committed LSN.
+     *
+     * @param idle whether the next heartbeat may follow only after the idle interval
+     */
+    record Commit(Fence fence, long stream, Lsn committed, boolean idle)
+            implements ReplicationMessage {
+        public Commit(Fence fence, long stream, Lsn committed) {
+            this(fence, stream, committed, false);
+        }
+    }
 
     /**
      * The follower acknowledges entries.
@@ -91,9 +100,14 @@ public sealed interface ReplicationMessage {
      * @param next the entry that the follower is receiving
      * @param frames the frames of that entry received so far, which shows progress within a large
      *     entry
+     * @param idle whether the follower accepts the idle interval that a heartbeat offered
      */
-    record Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames)
-            implements ReplicationMessage {}
+    record Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames, boolean idle)
+            implements ReplicationMessage {
+        public Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames) {
+            this(fence, stream, durable, next, frames, false);
+        }
+    }
 
     /**
      * The follower's data is corrupt or marked for rebuild. Sent instead of a report, or at any

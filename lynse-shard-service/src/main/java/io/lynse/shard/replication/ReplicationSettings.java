@@ -8,6 +8,8 @@ import java.time.Duration;
  * @param replicationTimeout how long a member that lacks entries may make no progress before it is
  *     marked stale
  * @param heartbeat the interval between the primary's heartbeats to each member
+ * @param idleDelay how long the log must be unchanged before the primary offers the {@linkplain
+ *     #idleHeartbeat idle interval}
  * @param retry the delay before an unanswered proposal, report or read is repeated
  * @param snapshotTimeout how long a member that is fetching a snapshot may be unresponsive before
  *     its stream is restarted; the member reports four times per timeout
@@ -22,6 +24,7 @@ import java.time.Duration;
 public record ReplicationSettings(
         Duration replicationTimeout,
         Duration heartbeat,
+        Duration idleDelay,
         Duration retry,
         Duration snapshotTimeout,
         Duration handOverTimeout,
@@ -30,10 +33,14 @@ public record ReplicationSettings(
         int deduplicationWindow,
         int applyLagMax) {
 
+    /** Part of the protocol: both ends of a stream must use the same value. */
+    private static final int HEARTBEATS_PER_IDLE_INTERVAL = 4;
+
     public static final ReplicationSettings DEFAULT =
             new ReplicationSettings(
                     Duration.ofSeconds(1),
                     Duration.ofMillis(250),
+                    Duration.ofSeconds(5),
                     Duration.ofMillis(500),
                     Duration.ofSeconds(20),
                     Duration.ofSeconds(5),
@@ -41,4 +48,19 @@ public record ReplicationSettings(
                     10_000,
                     100_000,
                     10_000);
+
+    /** Returns the interval between the heartbeats of an idle group. */
+    Duration idleHeartbeat() {
+        return Duration.ofNanos(HEARTBEATS_PER_IDLE_INTERVAL * heartbeat.toNanos());
+    }
+
+    /** Returns the time by which the idle interval exceeds the normal one. Timeouts exclude it. */
+    long idleGraceNanos() {
+        return (HEARTBEATS_PER_IDLE_INTERVAL - 1) * heartbeat.toNanos();
+    }
+
+    /** Returns whether a peer that has been silent for this long has missed a heartbeat. */
+    boolean isHeartbeatOverdue(long silenceNanos) {
+        return silenceNanos >= 2 * heartbeat.toNanos();
+    }
 }

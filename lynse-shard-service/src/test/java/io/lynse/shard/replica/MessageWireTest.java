@@ -65,6 +65,8 @@ class MessageWireTest {
                             F, 3, L, new Epoch(5), 9, false, null, part(""), Lsn.NONE),
                     new ReplicationMessage.Gap(F, 3, L),
                     new ReplicationMessage.Commit(F, 3, L),
+                    new ReplicationMessage.Commit(F, 3, L, true),
+                    new ReplicationMessage.Ack(F, 3, L, L.next(), 0, true),
                     new ReplicationMessage.Ack(F, 3, L, L.next(), 12),
                     new ReplicationMessage.Corrupt(F, 3),
                     new ReplicationMessage.Compare(F, 3, L, CHECKSUM),

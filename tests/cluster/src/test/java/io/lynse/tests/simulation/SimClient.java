@@ -38,7 +38,7 @@ final class SimClient {
                 () -> {
                     if (stopped) return;
                     SimCoordinator coordinator = simulation.anyCoordinator(random);
-                    if (coordinator == null) {
+                    if (coordinator == null || simulation.isIdlePeriod()) {
                         scheduleNextRequest();
                         return;
                     }

@@ -89,6 +89,23 @@ final class SimProcess {
     /** Ends the process and cancels all its pending work. */
     void end() {
         ended = true;
+        if (simulation.hasIdlePeriods) breakConnections();
+    }
+
+    /** A peer reconnects when its connection breaks, even if it has nothing to send. */
+    private void breakConnections() {
+        MemberImage self = node.identity();
+        for (SimNode peer : node.group.nodes) {
+            world.schedule(
+                    100 * World.MILLI,
+                    () -> {
+                        if (peer.isUp()
+                                && simulation.network.isConnectionRefused(
+                                        peer.address, node.address)) {
+                            peer.deliver(new Event.ConnectionRefused(self));
+                        }
+                    });
+        }
     }
 
     boolean isPaused() {
@@ -234,6 +251,9 @@ final class SimProcess {
             }
             case Effect.Apply(Lsn upTo) -> applyUpTo(upTo.value());
             case Effect.Send(var to, var message) -> {
+                if (message instanceof ReplicationMessage.Ack ack && ack.idle()) {
+                    world.counts.idleHeartbeats++;
+                }
                 if (message instanceof ReplicationMessage.Accept(_, _, Lsn keep, _)) {
                     onStreamStart(to, keep);
                 }

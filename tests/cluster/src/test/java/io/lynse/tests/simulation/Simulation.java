@@ -46,6 +46,9 @@ public final class Simulation {
     final double trimProbability;
     final Durability durability;
 
+    /** Whether the clients pause regularly, and the groups use the idle heartbeat interval. */
+    final boolean hasIdlePeriods;
+
     public final List<SimGroup> groups = new ArrayList<>();
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
     private final List<SimCoordinator> coordinators = new ArrayList<>();
@@ -85,12 +88,18 @@ public final class Simulation {
     /** Creates a cluster with clients and without faults, for a test that injects its own. */
     static Simulation scripted(int size, int otherSize) {
         var shape = new Shape(Durability.DEFAULT, size, otherSize, 0, 1_000);
-        return new Simulation(1, PlantedBug.NONE, Boolean.getBoolean("lynse.trace"), _ -> shape);
+        return new Simulation(
+                1, PlantedBug.NONE, Boolean.getBoolean("lynse.trace"), false, _ -> shape);
     }
 
     private Simulation(
-            long seed, PlantedBug bug, boolean printTrace, Function<RandomSource, Shape> shapes) {
+            long seed,
+            PlantedBug bug,
+            boolean printTrace,
+            boolean hasIdlePeriods,
+            Function<RandomSource, Shape> shapes) {
         world = new World(seed, printTrace);
+        this.hasIdlePeriods = hasIdlePeriods;
         this.bug = bug;
         network = new SimNetwork(world);
         crashRandom = world.randomSource("crashes amid effects");
@@ -134,6 +143,7 @@ public final class Simulation {
      */
     public Simulation(World world, PlantedBug bug, ClusterImage initial, int clientCount) {
         this.world = world;
+        hasIdlePeriods = false;
         this.bug = bug;
         network = new SimNetwork(world);
         crashRandom = world.randomSource("crashes amid effects");
@@ -182,6 +192,7 @@ public final class Simulation {
         return new ReplicationSettings(
                 Duration.ofMillis(600),
                 Duration.ofMillis(250),
+                hasIdlePeriods ? Duration.ofMillis(300) : Duration.ofDays(1),
                 Duration.ofMillis(400),
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(3),
@@ -201,7 +212,15 @@ public final class Simulation {
      * @throws Violation if an invariant is violated
      */
     public static Outcome run(long seed, PlantedBug bug, boolean printTrace) {
-        var simulation = new Simulation(seed, bug, printTrace, Shape::random);
+        return run(new Simulation(seed, bug, printTrace, false, Shape::random));
+    }
+
+    /** Runs one seed in which faults also hit idle groups. */
+    static Outcome runWithIdlePeriods(long seed, boolean printTrace) {
+        return run(new Simulation(seed, PlantedBug.NONE, printTrace, true, Shape::random));
+    }
+
+    private static Outcome run(Simulation simulation) {
         simulation.run();
         return new Outcome(
                 simulation.world.hash(), simulation.world.counts, simulation.acknowledgedWrites());
@@ -230,6 +249,11 @@ public final class Simulation {
 
     public void runFor(long nanos) {
         world.runUntil(world.now() + nanos);
+    }
+
+    /** Returns whether the clients are pausing, which they do for 5 of every 8 seconds. */
+    boolean isIdlePeriod() {
+        return hasIdlePeriods && world.now() / World.SECOND % 8 >= 3;
     }
 
     public void stopClients() {

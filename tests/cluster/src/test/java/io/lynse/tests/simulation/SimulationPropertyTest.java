@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
@@ -92,6 +93,21 @@ class SimulationPropertyTest {
         assertThat(mean(passed, counts -> counts.replicaReads)).isGreaterThanOrEqualTo(1);
     }
 
+    @Test
+    void noInvariantIsViolatedWithIdlePeriods() {
+        List<Run> runs =
+                LongStream.range(FIRST_SEED, FIRST_SEED + Math.ceilDiv(SEEDS, 4))
+                        .parallel()
+                        .mapToObj(
+                                seed -> run(seed, () -> Simulation.runWithIdlePeriods(seed, TRACE)))
+                        .toList();
+        assertThat(runs).filteredOn(Run.Failed.class::isInstance).isEmpty();
+        if (SEEDS < 100) return; // too few seeds for a meaningful mean
+        List<World.Counts> passed = runs.stream().map(run -> ((Run.Passed) run).counts()).toList();
+        print("idle heartbeats", passed, counts -> counts.idleHeartbeats);
+        assertThat(mean(passed, counts -> counts.idleHeartbeats)).isGreaterThanOrEqualTo(20);
+    }
+
     /**
      * In this run, a primary on a complete copy of its disk is paused, and is deposed before it
      * starts to lead.
@@ -113,8 +129,12 @@ class SimulationPropertyTest {
     }
 
     private static Run run(long seed) {
+        return run(seed, () -> Simulation.run(seed, PlantedBug.NONE, TRACE));
+    }
+
+    private static Run run(long seed, Supplier<Simulation.Outcome> simulation) {
         try {
-            return new Run.Passed(Simulation.run(seed, PlantedBug.NONE, TRACE).counts());
+            return new Run.Passed(simulation.get().counts());
         } catch (RuntimeException violation) {
             return new Run.Failed(seed, violation);
         }

@@ -35,6 +35,7 @@ public final class World {
         long writesOverGroups;
         long partialWrites; // a subset of writesOverGroups
         long copiedDisks;
+        long idleHeartbeats; // heartbeats whose idle interval a replica accepted
         long restoredPrimaries; // primaries started on an old copy of their disk
         public long switchovers; // a subset of promotions
         public long forcedPromotions; // a subset of promotions

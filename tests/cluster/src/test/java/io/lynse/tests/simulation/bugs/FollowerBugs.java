@@ -123,11 +123,12 @@ final class FollowerBugs {
                                 var payload,
                                 Lsn committed) ->
                         new Frame(fence, stream, lsn, entry, index, last, id, payload, committed);
-                case Commit(_, long stream, Lsn committed) -> new Commit(fence, stream, committed);
+                case Commit(_, long stream, Lsn committed, boolean idle) ->
+                        new Commit(fence, stream, committed, idle);
                 case Report(_, long stream, var history, Lsn applied) ->
                         new Report(fence, stream, history, applied);
-                case Ack(_, long stream, Lsn durable, Lsn next, int frames) ->
-                        new Ack(fence, stream, durable, next, frames);
+                case Ack(_, long stream, Lsn durable, Lsn next, int frames, boolean idle) ->
+                        new Ack(fence, stream, durable, next, frames, idle);
                 default -> message;
             };
         }
