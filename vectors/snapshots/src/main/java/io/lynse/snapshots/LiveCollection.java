@@ -12,7 +12,6 @@ import io.lynse.model.OrderStamp;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.blob.BlobRange;
-import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowScope;
 
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Reads a collection that may be written concurrently. The result is not a point-in-time view: it
@@ -75,32 +74,30 @@ final class LiveCollection {
 
     /** Reads all rows with their tombstones and attachments, and returns their number. */
     long readAllRows(RowConsumer consumer) throws IOException {
-        // A page does not show tombstones, so a second scan in the same order supplies them.
-        RowScan deleted = scan(RowScope.Tombstones.ONLY, RowScan.Detail.ID);
-        return read(
-                scan(RowScope.Tombstones.INCLUDE, RowScan.Detail.EVERYTHING),
-                deleted::advanceTo,
-                consumer);
+        var rows =
+                new TombstoneScan(
+                        scan(RowScope.Tombstones.INCLUDE, RowScan.Detail.ID),
+                        scan(RowScope.Tombstones.EXCLUDE, RowScan.Detail.EVERYTHING),
+                        scan(RowScope.Tombstones.ONLY, RowScan.Detail.EVERYTHING));
+        return read(rows::next, consumer);
     }
 
     /** Reads the rows without a tombstone, and returns their number. */
     long readLiveRows(RowConsumer consumer) throws IOException {
-        return read(
-                scan(RowScope.Tombstones.EXCLUDE, RowScan.Detail.EVERYTHING), _ -> false, consumer);
+        return read(scan(RowScope.Tombstones.EXCLUDE, RowScan.Detail.EVERYTHING)::next, consumer);
     }
 
-    private long read(RowScan rows, Predicate<RowCursor> isDeleted, RowConsumer consumer)
+    private long read(Supplier<RowScan.@Nullable Item> rows, RowConsumer consumer)
             throws IOException {
         if (newest.isEmpty()) return 0;
         long count = 0;
-        for (RowScan.Item item = rows.next(); item != null; item = rows.next()) {
+        for (RowScan.Item item = rows.get(); item != null; item = rows.get()) {
             if (item.position().stamp().compareTo(newest.get()) > 0) break;
             if (item.row().vector().length
                     != start.info().dimension() * start.info().elementType().bytes()) {
                 throw changed("re-created");
             }
-            consumer.accept(
-                    isDeleted.test(item.position()) ? item.row().withTombstone() : item.row());
+            consumer.accept(item.row());
             count++;
         }
         return count;

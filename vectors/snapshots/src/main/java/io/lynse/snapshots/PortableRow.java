@@ -31,10 +31,6 @@ record PortableRow(
         return bytes;
     }
 
-    PortableRow withTombstone() {
-        return new PortableRow(id, vector, fields, true, attachments);
-    }
-
     /** Returns whether the main vector has only finite elements. */
     boolean isFinite(CollectionSpec spec) {
         return new Vectors(1, spec.dimension(), spec.elementType(), ByteBuffer.wrap(vector))

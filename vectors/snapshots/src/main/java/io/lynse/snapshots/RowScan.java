@@ -29,6 +29,9 @@ final class RowScan {
     /** The size of fields is unknown before the first page. */
     private static final int FIRST_PAGE_ROWS = 64;
 
+    /** Pages grow in steps, so that frequent restarts discard few rows. */
+    private static final int PAGE_GROWTH_MAX = 4;
+
     /** A multivector can have 4 MiB, whatever the size of the rows before it. */
     private static final int MULTIVECTOR_PAGE_ROWS_MAX = 32;
 
@@ -76,16 +79,24 @@ final class RowScan {
         return page.poll();
     }
 
-    /** Skips the rows before a position, and returns whether a row is at that position. */
-    boolean advanceTo(RowCursor position) {
+    /** Skips the rows before a position, and returns the row at that position, if any. */
+    @Nullable Item advanceTo(RowCursor position) {
         while (true) {
             fill();
             Item first = page.peek();
-            if (first == null) return false;
+            if (first == null) return null;
             int order = first.position().compareTo(position);
-            if (order >= 0) return order == 0;
+            if (order >= 0) return order == 0 ? first : null;
             page.remove();
         }
+    }
+
+    /** Discards the page, and continues after a position, or at the first row if it is null. */
+    void restartAfter(@Nullable RowCursor position) {
+        page.clear();
+        after = position;
+        hasMore = true;
+        limit = Math.min(limit, FIRST_PAGE_ROWS);
     }
 
     private void fill() {
@@ -120,7 +131,7 @@ final class RowScan {
                             rows.ids().get(i),
                             withData ? encode(rows.vectors().row(i)) : new byte[0],
                             rows.fields().get(i),
-                            false,
+                            scope.tombstones() == RowScope.Tombstones.ONLY,
                             read.attachments().isEmpty()
                                     ? RowAttachments.NONE
                                     : read.attachments().get(i));
@@ -129,7 +140,11 @@ final class RowScan {
         }
         after = read.next();
         hasMore = after != null;
-        limit = Math.clamp((long) PAGE_BYTES * rows.size() / bytes, 1, limitMax);
+        limit =
+                Math.clamp(
+                        (long) PAGE_BYTES * rows.size() / bytes,
+                        1,
+                        Math.min(limitMax, PAGE_GROWTH_MAX * limit));
     }
 
     /** Encodes a vector in the stored element type. This is exact, because reads only widen it. */

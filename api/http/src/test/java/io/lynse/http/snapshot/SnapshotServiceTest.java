@@ -418,6 +418,35 @@ class SnapshotServiceTest {
         assertThat(rows(COPY, RowScope.Tombstones.INCLUDE)).hasSize(ROWS);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void snapshotHasEachRowWithItsOwnTombstone(int changeBeforeRead) {
+        var reads = new AtomicLong();
+        hooks.put(
+                "readPage",
+                () -> {
+                    if (reads.incrementAndGet() != changeBeforeRead) return;
+                    Vectors vectors = Vectors.of(new float[] {-1, -1}, new float[] {-1, -1});
+                    var batch =
+                            new RowBatch(WriteKind.UPSERT, vectors, Ids.of(5, 7), FieldBlock.NONE);
+                    data.write(SOURCE, batch, null, MEMORY, DEADLINE);
+                    data.setDeleted(SOURCE, Ids.of(5), false, null, DEADLINE);
+                    data.setDeleted(SOURCE, Ids.of(7, 140), true, null, DEADLINE);
+                });
+        var live = new ArrayList<>(rows(SOURCE, RowScope.Tombstones.EXCLUDE));
+        var deleted = new ArrayList<>(rows(SOURCE, RowScope.Tombstones.ONLY));
+
+        service.snapshotCollection(SOURCE, snapshot("a"));
+        service.restoreCollection(COPY, snapshot("a"), false);
+
+        live.addAll(rows(SOURCE, RowScope.Tombstones.EXCLUDE));
+        deleted.addAll(rows(SOURCE, RowScope.Tombstones.ONLY));
+        assertThat(rows(COPY, RowScope.Tombstones.EXCLUDE)).isSubsetOf(live);
+        assertThat(rows(COPY, RowScope.Tombstones.ONLY)).isSubsetOf(deleted);
+        assertThat(page(COPY, RowScope.Tombstones.INCLUDE).rows().ids().toList())
+                .isEqualTo(page(SOURCE, RowScope.Tombstones.INCLUDE).rows().ids().toList());
+    }
+
     private void fill(ElementType type) {
         data.openCollection(SOURCE, new CollectionSpec(2, type, "a description"), true, DEADLINE);
         for (int i = 0; i < ROWS; i++) add(i % 3 == 0 ? RowId.of("é" + i) : RowId.of(i), i);
