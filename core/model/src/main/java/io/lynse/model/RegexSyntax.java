@@ -1,5 +1,6 @@
 package io.lynse.model;
 
+import java.util.function.BiPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,5 +60,19 @@ public final class RegexSyntax {
         if (escape.group(1) == null) return Matcher.quoteReplacement(escape.group(2));
         int codePoint = Math.min(Integer.parseInt(escape.group(1), 16), Character.MAX_CODE_POINT);
         return Matcher.quoteReplacement(Character.toString(codePoint));
+    }
+
+    /**
+     * Returns whether a valid pattern matches an empty run at the start or end of every text, as
+     * {@code ^} and {@code a|} do.
+     *
+     * @param finds tests whether a pattern, its first argument, matches a part of a text
+     */
+    public static boolean requiresNoText(String pattern, BiPredicate<String, String> finds) {
+        // An unterminated quotation would include the end of the group.
+        if (pattern.lastIndexOf("\\Q") > pattern.lastIndexOf("\\E")) return false;
+        String group = "(?:" + pattern + ")";
+        return finds.test(pattern, "")
+                && (finds.test(group + "x", "x") || finds.test("x" + group, "x"));
     }
 }

@@ -1,11 +1,15 @@
 package io.lynse.query.command;
 
+import io.lynse.model.RegexSyntax;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.expression.CompiledExpression;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.syntax.ComparisonOperator;
 import io.lynse.query.syntax.Expr;
 import io.lynse.query.syntax.ScalarFunction;
 import io.lynse.query.syntax.SearchCondition;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Set;
@@ -18,20 +22,7 @@ import java.util.regex.Pattern;
 public final class DeletionConditions {
     /** These functions are true for every text if their second argument is empty. */
     private static final Set<ScalarFunction> TEXT_TESTS =
-            Set.of(
-                    ScalarFunction.STARTSWITH,
-                    ScalarFunction.ENDSWITH,
-                    ScalarFunction.CONTAINS,
-                    ScalarFunction.MATCH);
-
-    /** These functions return an empty text for an empty text. */
-    private static final Set<ScalarFunction> NORMALIZATIONS =
-            Set.of(
-                    ScalarFunction.LOWER,
-                    ScalarFunction.UPPER,
-                    ScalarFunction.TRIM,
-                    ScalarFunction.LTRIM,
-                    ScalarFunction.RTRIM);
+            Set.of(ScalarFunction.STARTSWITH, ScalarFunction.ENDSWITH, ScalarFunction.CONTAINS);
 
     /** A single wildcard is deliberate. Two wildcards remain of a missing text between them. */
     private static final Pattern ONLY_WILDCARDS = Pattern.compile("\\*{2,}|%{2,}");
@@ -87,7 +78,19 @@ public final class DeletionConditions {
             case Expr.Or(var operands) -> operands.forEach(DeletionConditions::check);
             case Expr.Not(var operand) -> check(operand);
             case Expr.Matches(var search) -> check(search, false);
-            case Expr.Like(_, Expr.Literal(String pattern)) -> checkPattern(pattern);
+            case Expr.Like(var value, var pattern) -> {
+                checkLike(pattern);
+                check(value);
+            }
+            case Expr.In(var value, var options) -> {
+                check(value);
+                options.forEach(DeletionConditions::check);
+            }
+            case Expr.Calculate(var first, var steps) -> {
+                check(first);
+                steps.forEach(step -> check(step.operand()));
+            }
+            case Expr.Bucket(var value, _) -> check(value);
             case Expr.Compare(var left, var operator, var right) -> {
                 if (isOrdering(operator) && (isEmptyText(left) || isEmptyText(right)))
                     throw empty("bound");
@@ -100,12 +103,12 @@ public final class DeletionConditions {
                 if (function == ScalarFunction.BETWEEN
                         && arguments.stream().anyMatch(DeletionConditions::isEmptyText))
                     throw empty("bound");
-                if (function == ScalarFunction.ILIKE
-                        && arguments.getLast() instanceof Expr.Literal(String pattern))
-                    checkPattern(pattern);
+                if (function == ScalarFunction.ILIKE) checkLike(arguments.getLast());
+                if (function == ScalarFunction.MATCH || function == ScalarFunction.MVFIND)
+                    checkRegex(arguments.getLast());
                 arguments.forEach(DeletionConditions::check);
             }
-            default -> {}
+            case Expr.Literal _, Expr.Field _ -> {}
         }
     }
 
@@ -118,10 +121,31 @@ public final class DeletionConditions {
         if (ONLY_WILDCARDS.matcher(pattern).matches()) throw empty("text between two wildcards");
     }
 
+    private static void checkLike(Expr pattern) {
+        if (!(constant(pattern) instanceof String text)) return;
+        if (text.equals("%")) throw empty("prefix or suffix");
+        checkPattern(text);
+    }
+
+    private static void checkRegex(Expr pattern) {
+        if (constant(pattern) instanceof String regex
+                && RegexSyntax.requiresNoText(regex, DeletionConditions::finds))
+            throw empty("regular expression or alternative");
+    }
+
+    private static boolean finds(String regex, String text) {
+        List<Expr> arguments = List.of(new Expr.Literal(text), new Expr.Literal(regex));
+        return Boolean.TRUE.equals(constant(new Expr.Call(ScalarFunction.MATCH, arguments)));
+    }
+
     private static boolean isEmptyText(Expr expression) {
-        if (expression instanceof Expr.Call(var function, List<Expr> arguments))
-            return NORMALIZATIONS.contains(function) && isEmptyText(arguments.getFirst());
-        return expression instanceof Expr.Literal(String text) && text.isEmpty();
+        return "".equals(constant(expression));
+    }
+
+    /** Returns the value of an expression, or null if it depends on the event. */
+    private static @Nullable Object constant(Expr expression) {
+        CompiledExpression compiled = CompiledExpression.of(expression);
+        return compiled.fields().isEmpty() ? compiled.evaluate(_ -> null) : null;
     }
 
     private static boolean isOrdering(ComparisonOperator operator) {
