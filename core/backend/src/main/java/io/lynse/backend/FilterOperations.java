@@ -40,6 +40,20 @@ public interface FilterOperations {
             Deadline deadline);
 
     /**
+     * Checks the filter of a write that has several steps, before the first step. A shard also
+     * checks each entry, but earlier steps are written by then, and the entries of a {@link
+     * LongFilterWrite} lack the filter.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if the filter is invalid, or has a part
+     *     that excludes no row because it is empty
+     */
+    default void checkWriteFilter(
+            CollectionName name, Condition where, RequestMemory memory, Deadline deadline) {
+        var check = new RowScope(where, RowScope.Tombstones.EXCLUDE, /* isWriteCheck= */ true);
+        long _ = count(name, check, memory, ReadContext.defaults(), deadline);
+    }
+
+    /**
      * Sets a tombstone on each of the given rows that is live and matches the filter when the write
      * is applied. A row that was changed since the caller selected it is therefore not deleted by
      * mistake.

@@ -24,6 +24,7 @@ public final class PageWire {
     public static RowSet scope(RowScope scope) {
         var out =
                 RowSet.newBuilder()
+                        .setWriteCheck(scope.isWriteCheck())
                         .setTombstones(
                                 switch (scope.tombstones()) {
                                     case INCLUDE -> RowSet.Tombstones.INCLUDE;
@@ -49,7 +50,8 @@ public final class PageWire {
                     case UNRECOGNIZED ->
                             throw new IllegalArgumentException(
                                     "unknown tombstone rule " + rows.getTombstonesValue());
-                });
+                },
+                rows.getWriteCheck());
     }
 
     /** Returns a request without a fence. */

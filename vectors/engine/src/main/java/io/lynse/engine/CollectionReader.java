@@ -309,6 +309,10 @@ final class CollectionReader {
     }
 
     long count(CollectionId id, RowScope scope, RequestMemory memory, Deadline deadline) {
+        if (scope.isWriteCheck() && scope.where() instanceof Condition where) {
+            var _ = views.parseForWrite(where, memory, deadline);
+            return 0;
+        }
         return views.readMatching(
                 id,
                 scope.where(),

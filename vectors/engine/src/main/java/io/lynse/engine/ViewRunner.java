@@ -76,12 +76,12 @@ final class ViewRunner {
         return pool.invokeShort(memory, deadline, () -> view.runRetained(task)).orElse(null);
     }
 
-    /** Parses a filter on the pool. */
-    Filter parse(Condition where, RequestMemory memory, Deadline deadline) {
+    /** Parses and checks the filter of a new write on the pool. */
+    Filter parseForWrite(Condition where, RequestMemory memory, Deadline deadline) {
         long parseBytes = Filter.parseBytes(where);
         memory.countHeap(parseBytes);
         try {
-            return pool.invoke(memory, deadline, () -> Filter.of(where));
+            return pool.invoke(memory, deadline, () -> Filter.forWrite(where));
         } finally {
             memory.uncountHeap(parseBytes);
         }

@@ -47,7 +47,7 @@ final class WriteFilterGuard {
             RequestMemory memory,
             Deadline deadline,
             Supplier<CompletableFuture<ApplyResult>> submission) {
-        Filter filter = views.parse(where, memory, deadline);
+        Filter filter = views.parseForWrite(where, memory, deadline);
         long steps = PARSE_STEPS_PER_CHAR * where.text().length();
         // The value sets of a long filter stay on the heap during the trial.
         long heldBytes = where.isLong() ? Filter.parseBytes(where) : 0;

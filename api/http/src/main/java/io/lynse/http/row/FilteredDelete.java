@@ -42,6 +42,7 @@ final class FilteredDelete {
      * @throws LynseException OutcomeUnknown if a step fails after rows were deleted
      */
     long all(CollectionName name, Condition where, RequestMemory memory, Deadline deadline) {
+        filters.checkWriteFilter(name, where, memory, deadline);
         var deleted = new AtomicLong();
         LongFilterWrite.PageWrite delete =
                 (ids, condition, _) -> {

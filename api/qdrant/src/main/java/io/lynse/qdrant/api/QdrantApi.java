@@ -95,6 +95,13 @@ public final class QdrantApi {
     private final StrictMode strictMode;
 
     public QdrantApi(Backend backend, RouteContext context) {
+        this(backend, context, false);
+    }
+
+    /**
+     * @param requiresConditions whether to refuse a write whose filter has no condition
+     */
+    public QdrantApi(Backend backend, RouteContext context, boolean requiresConditions) {
         var schemas = new Schemas(backend);
         strictMode = new StrictMode(backend, schemas);
         recordModel =
@@ -117,7 +124,7 @@ public final class QdrantApi {
                 (_, _) -> version,
                 Trait.EVERY_NODE);
         addCollections(backend, context, schemas);
-        addPoints(backend, context, schemas);
+        addPoints(backend, context, schemas, requiresConditions);
         addQueries(new Queries(backend, context.limits(), schemas));
         var matrices = new Matrices(backend, schemas);
         SearchMatrixPoints matrix = SearchMatrixPoints.getDefaultInstance();
@@ -257,14 +264,15 @@ public final class QdrantApi {
                 LEADER_ONLY);
     }
 
-    private void addPoints(Backend backend, RouteContext context, Schemas schemas) {
+    private void addPoints(
+            Backend backend, RouteContext context, Schemas schemas, boolean requiresConditions) {
         var reads = new PointReads(backend, context.limits(), schemas);
         add("Points/Get", READ, GetPoints.getDefaultInstance(), reads::retrieve);
         add("Points/Scroll", READ, ScrollPoints.getDefaultInstance(), reads::scroll);
         add("Points/Count", READ, CountPoints.getDefaultInstance(), reads::count);
         add("Points/Facet", READ, FacetCounts.getDefaultInstance(), reads::facet);
 
-        var writes = new PointWrites(backend, context.limits(), schemas);
+        var writes = new PointWrites(backend, context.limits(), schemas, requiresConditions);
         add(
                 "Points/Upsert",
                 WRITE,

@@ -50,11 +50,16 @@ public final class FilterTranslator {
 
     private final FilterSize size;
 
-    private FilterTranslator(Schema schema, UuidMatch uuids) {
-        this(schema, "", uuids, new FilterSize());
+    /** The translation of a condition that no point can match. */
+    private final FilterTerm noMatch;
+
+    private FilterTranslator(Schema schema, UuidMatch uuids, FilterTerm noMatch) {
+        this(schema, "", uuids, new FilterSize(), noMatch);
     }
 
-    private FilterTranslator(Schema schema, String prefix, UuidMatch uuids, FilterSize size) {
+    private FilterTranslator(
+            Schema schema, String prefix, UuidMatch uuids, FilterSize size, FilterTerm noMatch) {
+        this.noMatch = noMatch;
         this.size = size;
         this.uuids = uuids;
         this.schema = schema;
@@ -67,7 +72,21 @@ public final class FilterTranslator {
      * @throws HttpRejection if the filter is invalid, unsupported or too large
      */
     public static @Nullable Condition translate(Filter filter, Schema schema) {
-        FilterTerm term = new FilterTranslator(schema, UuidMatch.OPERATOR).filter(filter, 1);
+        return translate(filter, schema, FilterTerm.FALSE);
+    }
+
+    /**
+     * Like {@link #translate}, but a condition that cannot match becomes an empty list of
+     * alternatives. A constant would be simplified away, and the engine could not refuse its
+     * negation.
+     */
+    public static @Nullable Condition translateForWrite(Filter filter, Schema schema) {
+        return translate(filter, schema, FilterTerm.call(TypedOperator.AT_LEAST, Operand.of(1)));
+    }
+
+    private static @Nullable Condition translate(Filter filter, Schema schema, FilterTerm noMatch) {
+        FilterTerm term =
+                new FilterTranslator(schema, UuidMatch.OPERATOR, noMatch).filter(filter, 1);
         if (term.equals(FilterTerm.TRUE)) return null;
         Condition condition = toCondition(term);
         if (condition.isLong()
@@ -75,7 +94,9 @@ public final class FilterTranslator {
             return condition;
         // A filter that is short enough for an older member must also work during an upgrade.
         String spelled =
-                new FilterTranslator(schema, UuidMatch.LISTED_SPELLINGS).filter(filter, 1).text();
+                new FilterTranslator(schema, UuidMatch.LISTED_SPELLINGS, noMatch)
+                        .filter(filter, 1)
+                        .text();
         return spelled.length() <= Condition.CHARS_MAX ? new Condition(spelled) : condition;
     }
 
@@ -190,7 +211,7 @@ public final class FilterTranslator {
             // A text match has a term per word, so the terms can be far larger than the request.
             calls += TermCounts.calls(term);
             if (calls > CONDITIONS_MAX) throw tooManyConditions();
-            terms.add(term);
+            terms.add(term.equals(FilterTerm.FALSE) ? noMatch : term);
         }
         return terms;
     }
@@ -223,7 +244,11 @@ public final class FilterTranslator {
         String key = PayloadPath.normalize(KEY_FIELD, nested.getKey());
         var inner =
                 new FilterTranslator(
-                        schema, prefix + key + (key.endsWith("[]") ? "." : "[]."), uuids, size);
+                        schema,
+                        prefix + key + (key.endsWith("[]") ? "." : "[]."),
+                        uuids,
+                        size,
+                        noMatch);
         return new FilterTerm.Call(
                 TypedOperator.ANY_OBJECT,
                 List.of(Operand.of(key)),

@@ -6,6 +6,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.routetable.Access;
 import io.lynse.model.CollectionProperties;
+import io.lynse.model.Condition;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;
@@ -22,6 +23,7 @@ import io.qdrant.client.grpc.Points.UpdateBatchResponse;
 import io.qdrant.client.grpc.Points.UpdatePointVectors;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -36,11 +38,14 @@ public final class PointWrites {
     private final Backend backend;
     private final Limits limits;
     private final Schemas schemas;
+    private final boolean requiresConditions;
 
-    public PointWrites(Backend backend, Limits limits, Schemas schemas) {
+    public PointWrites(
+            Backend backend, Limits limits, Schemas schemas, boolean requiresConditions) {
         this.backend = backend;
         this.limits = limits;
         this.schemas = schemas;
+        this.requiresConditions = requiresConditions;
     }
 
     public PointsOperationResponse upsert(UpsertPoints request, Call call) {
@@ -152,9 +157,31 @@ public final class PointWrites {
         // The effect of a filter reveals payload values.
         if (planned.stream().anyMatch(write -> write.where() != null))
             Caller.require(Access.READ, "Writing with a filter");
+        checkFilters(planned, schema, call);
         if (planned.stream().anyMatch(write -> !write.fields().isEmpty()))
             requireSameText(planned, schema);
         new WriteRunner(backend, schema.name(), call).run(planned, schema.mainDimension());
+    }
+
+    private void checkFilters(List<PointWrite> planned, Schema schema, Call call) {
+        var checked = new HashSet<Condition>();
+        for (PointWrite write : planned) {
+            boolean selectsByFilter =
+                    write instanceof PointWrite.DeleteMatching
+                            || write instanceof PointWrite.UpdateMatching;
+            Condition where = write.where();
+            if (where == null && selectsByFilter && requiresConditions) {
+                throw QdrantErrors.badRequest(
+                        "filter: the filter has no condition, so the write would change all points."
+                                + " The server refuses this, because --qdrant-require-conditions is"
+                                + " set. Add a condition.");
+            }
+            // A single write by id is one entry, which the shard checks before it appends it.
+            if (where != null && (selectsByFilter || planned.size() > 1) && checked.add(where)) {
+                backend.filters()
+                        .checkWriteFilter(schema.name(), where, call.memory(), call.deadline());
+            }
+        }
     }
 
     /** A payload operation keeps the vector, so it must also keep the text that was embedded. */

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Translates the filter of a write. It refuses the parts that Qdrant drops or treats as true,
- * because the write would change more points than the client named. The outermost filter may be
+ * Translates the filter of a write. The engine decides whether a part of the translated filter is
+ * empty. This class refuses the parts that the translation drops. The outermost filter may be
  * empty: clients send it to select all points.
  */
 final class WriteFilters {
@@ -29,7 +29,7 @@ final class WriteFilters {
      */
     static @Nullable Condition translate(Filter filter, Schema schema) {
         // The translation limits the depth, so it comes first.
-        Condition condition = FilterTranslator.translate(filter, schema);
+        Condition condition = FilterTranslator.translateForWrite(filter, schema);
         conditions(filter).forEach(WriteFilters::check);
         return condition;
     }
@@ -62,6 +62,7 @@ final class WriteFilters {
         // The message has the key, and one field for each test.
         if (field.toBuilder().clearKey().getAllFields().size() > 1)
             throw refused("several tests in one condition, of which Qdrant requires only one");
+        // The engine also refuses these parts, but not on a shard of release 0.4.0.
         if ((field.hasRange() && field.getRange().getAllFields().isEmpty())
                 || (field.hasDatetimeRange() && field.getDatetimeRange().getAllFields().isEmpty())
                 || (field.hasValuesCount() && field.getValuesCount().getAllFields().isEmpty()))

@@ -21,19 +21,22 @@ final class FilterReader {
     static void read(Filter.Builder filter, JsonNode json) {
         json.allowOnly(CLAUSES);
         RequestReader.members(filter, json);
+        if (json.isStrict() && filter.getAllFields().isEmpty()) refuseEmptyLists(json);
     }
 
     /**
-     * Rejects a filter that consists of an empty {@code should}. A client builds it from an empty
-     * list of values, and it would select every point. Beside another clause, clients send an empty
-     * {@code should} to mean none.
+     * Rejects a filter without conditions that a client built from an empty list of values. The
+     * message cannot show such a list. Clients send an empty {@code must} to select all points.
      */
-    static void requireAlternatives(JsonNode filter) {
-        if (filter.get("should").value() instanceof List<?> alternatives
-                && alternatives.isEmpty()
-                && CLAUSES.stream().filter(filter::has).count() == 1) {
-            throw filter.invalid(
-                    "`should` is empty. To select all points, send a filter without clauses.");
+    private static void refuseEmptyLists(JsonNode filter) {
+        for (String clause : List.of("should", "must_not")) {
+            if (filter.has(clause)) {
+                throw filter.invalid(
+                        "`"
+                                + clause
+                                + "` is empty, and the filter has no other condition. To select all"
+                                + " points, send a filter without clauses.");
+            }
         }
     }
 

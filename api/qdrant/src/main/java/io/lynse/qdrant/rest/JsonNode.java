@@ -103,6 +103,11 @@ final class JsonNode {
         }
     }
 
+    /** Returns whether the request deletes or overwrites data. */
+    boolean isStrict() {
+        return isStrict;
+    }
+
     /** In a strict request, rejects an object in which any other key has a value. */
     void allowOnlyIfStrict(List<String> allowed) {
         if (!isStrict) return;

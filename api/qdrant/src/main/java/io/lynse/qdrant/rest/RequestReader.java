@@ -276,7 +276,6 @@ final class RequestReader {
             throw json.invalid("Either list of point ids (`points`) or `filter` must be provided");
         }
         JsonNode filter = json.get("filter");
-        if (filter.isPresent()) FilterReader.requireAlternatives(filter);
         PointsSelector.Builder selector = PointsSelector.newBuilder();
         String key = filter.isPresent() ? "filter" : "points";
         set(selector, key, json.get(key));

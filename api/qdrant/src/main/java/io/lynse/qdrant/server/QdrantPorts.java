@@ -63,7 +63,7 @@ public class QdrantPorts {
             RequestActivity activity,
             MeterRegistry registry) {
         return new Dispatcher(
-                new QdrantApi(backend, context)
+                new QdrantApi(backend, context, settings.requireConditions())
                         .withClusterInfo(backend, inventory)
                         .withSnapshots(snapshots),
                 new Documents(backend, context.limits(), textVectors),

@@ -88,6 +88,9 @@ class RestCodecTest {
                     POST /points/delete | {} | 400 | `filter`
                     POST /points/delete | {'points':[1],'fitler':{}} | 400 | unknown field `fitler`
                     POST /points/delete | {'filter':{'should':[],'must':null}} | 400 | `should` is empty
+                    POST /points/delete | {'filter':{'must':[],'should':[],'must_not':[]}} | 400 | `should` is empty
+                    POST /points/delete | {'filter':{'must':[],'must_not':[]}} | 400 | `must_not` is empty
+                    PUT /points | {'points':[],'update_filter':{'should':[]}} | 400 | `should` is empty
                     POST /points/delete | {'filter':{'must':[{'key':'a','match':{'value':1},'rnage':{'lt':2}}]}} | 400 | filter.must[0]: unknown field `rnage`
                     POST /points/delete | {'filter':{'must':[{'key':'a','range':{'gt':1,'le':2}}]}} | 400 | range: unknown field `le`
                     POST /points/delete | {'filter':{'must':[{'key':'a','range':{'gt':'2020-01-01','le':'2021-01-01'}}]}} | 400 | range: unknown field `le`

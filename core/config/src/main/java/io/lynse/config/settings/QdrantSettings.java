@@ -54,7 +54,15 @@ public record QdrantSettings(
                                         + " API, such as `https://app.example.com`. `*` allows"
                                         + " every origin.")
                 @DefaultValue
-                List<String> corsOrigins) {
+                List<String> corsOrigins,
+        @Env("LYNSE_QDRANT_REQUIRE_CONDITIONS")
+                @Setting(
+                        section = "qdrant",
+                        help =
+                                "Refuses a Qdrant deletion or update whose filter has no condition,"
+                                        + " and so selects all points.")
+                @DefaultValue("false")
+                boolean requireConditions) {
 
     /** A browser sends an origin without a path, and without the default port of its scheme. */
     private static final Pattern ORIGIN =
@@ -63,7 +71,8 @@ public record QdrantSettings(
                             + "([a-z0-9._-]+|\\[[0-9a-f:.]+])(:[0-9]{1,5})?");
 
     public QdrantSettings {
-        Definition.checkAll(QdrantSettings.class, httpPort, grpcPort, database, corsOrigins);
+        Definition.checkAll(
+                QdrantSettings.class, httpPort, grpcPort, database, corsOrigins, requireConditions);
         corsOrigins = corsOrigins.stream().filter(origin -> !origin.isEmpty()).toList();
         for (String origin : corsOrigins) {
             if (!origin.equals("*") && !ORIGIN.matcher(origin).matches()) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -339,6 +340,10 @@ class DeletionsIT {
                     /api/v1/query; DryRun; 'q': '| makeresults | outputlookup users', 'DryRun': true
                     /delete; where; ~, 'ids': [1], 'where': null
                     /delete; where; ~, 'where': ''
+                    /delete; empty; ~, 'where': 'n NOT IN ()'
+                    /delete; empty; ~, 'ids': [1], 'where': 'NOT has_id()'
+                    /update; empty; ~, 'ids': [1, 2], 'overwrite': {}, 'where': 'n NOT IN ()'
+                    /replace; empty; ~, 'ids': [1], 'vectors': [[9]], 'where': 'n NOT IN ()'
                     /delete; where; ~, 'ids': [1], 'where': ' '
                     /delete; ids; ~, 'ids': null, 'where': 'n > 0'
                     /update; where; ~, 'ids': [1], 'overwrite': {}, 'where': null
@@ -361,6 +366,41 @@ class DeletionsIT {
     void anEmptyOrMisspelledLimitIsRefused(String path, String cause, String members)
             throws IOException {
         assertRefused(send(api, "POST " + path, "{" + members + "}"), cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'must_not': [{'key': 'n', 'match': {'text': ''}}]",
+                "'must_not': [{'key': 'n', 'match': {'phrase': '?'}}]",
+                "'must_not': [{'key': 'n', 'match': {'any': []}}]",
+                "'must_not': [{'has_id': []}]",
+                "'must_not': [{'has_vector': 'misspelled'}]",
+                "'must_not': [{'min_should': {'conditions': [], 'min_count': 1}}]",
+                "'must': [{'key': 'n', 'match': {'except': []}}]"
+            })
+    void anEmptyPartRefusesAWholeBatch(String clause) throws IOException {
+        String batch =
+                "{'operations': [{'clear_payload': {'points': [1]}}, {'delete': {'filter':"
+                        + " {%s}}}]}";
+        assertRefused(send(qdrant, "POST " + POINTS + "/batch", batch.formatted(clause)), "empty");
+    }
+
+    @Test
+    void anEmptyListOfWantedRowsDeletesNothing() throws IOException {
+        read(qdrant, "POST " + POINTS + "/delete", "{'filter': {'must': [{'has_id': []}]}}");
+        assertThat(
+                        read(api, "POST /delete", "{~, 'where': 'n IN ()'}")
+                                .params()
+                                .path("deleted")
+                                .asInt(-1))
+                .isZero();
+    }
+
+    @Test
+    void anEmptyPartOfALongFilterIsRefused() throws IOException {
+        String where = "n NOT IN () OR n IN (0" + ",1000000000".repeat(30_000) + ")";
+        assertRefused(send(api, "POST /delete", "{~, 'where': '" + where + "'}"), "empty");
     }
 
     @Test

@@ -73,6 +73,8 @@ class ServiceRoutesIT {
                                 ports.get(1),
                                 "lynse.qdrant.grpc-port",
                                 grpcPort,
+                                "lynse.qdrant.require-conditions",
+                                true,
                                 "lynse.qdrant.cors-origins",
                                 "http://localhost:3000," + ORIGIN));
         anonymous = Api.at(ports.get(1)).withTimeout(Server.TIMEOUT);
@@ -82,6 +84,23 @@ class ServiceRoutesIT {
     @AfterAll
     void stop() {
         node.close();
+    }
+
+    @Test
+    void aSettingRefusesWritesWithoutACondition() throws IOException {
+        String path = "/collections/guarded";
+        send(admin, "PUT", path, "{'vectors': {'size': 1, 'distance': 'Dot'}}").orFail("create");
+        upsert(admin, path, 2, "[1]");
+
+        for (String write : List.of("/points/delete", "/points/payload/clear")) {
+            assertThat(send(admin, "POST", path + write, "{'filter': {}}").status()).isEqualTo(400);
+        }
+        assertThat(result(admin, path).path("points_count").asInt()).isEqualTo(2);
+
+        String all = "{'filter': {'must': [{'slice': {'index': 0, 'total': 1}}]}}";
+        send(admin, "POST", path + "/points/delete", all).orFail("delete");
+        assertThat(result(admin, path).path("points_count").asInt(-1)).isZero();
+        send(admin, "DELETE", path, "").orFail("drop");
     }
 
     @Test

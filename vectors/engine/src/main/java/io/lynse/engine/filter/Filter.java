@@ -107,6 +107,18 @@ public final class Filter {
         return new Filter(condition, builder, root);
     }
 
+    /**
+     * Parses the condition of a new write. Applying or replaying an entry must use {@link #of},
+     * because a stored entry can have an empty part.
+     *
+     * @throws LynseException InvalidArgument if the condition is invalid, or has {@link EmptyParts}
+     */
+    public static Filter forWrite(Condition condition) {
+        Filter filter = of(condition);
+        EmptyParts.refuse(filter.condition);
+        return filter;
+    }
+
     /** Estimates the heap that parsing and evaluating a condition takes. */
     public static long parseBytes(Condition condition) {
         FilterOutline outline = condition.outline();

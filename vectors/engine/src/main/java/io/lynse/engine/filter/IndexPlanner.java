@@ -154,6 +154,11 @@ final class IndexPlanner {
         var plans = new ArrayList<IndexPlan>();
         var lookups = new LinkedHashMap<FieldIndex, TermLookup>();
         for (Expression condition : conditions) {
+            // An alternative that cannot match must not turn a lookup into a scan.
+            if (wanted
+                    && !intersect
+                    && condition instanceof AtLeast(long count, var parts)
+                    && count > parts.size()) continue;
             IndexPlan plan = plan(condition, wanted);
             if (plan instanceof TermLookup lookup && !lookup.ofElements()) {
                 lookups.merge(lookup.index(), lookup, (a, b) -> merge(a, b, intersect));
@@ -162,6 +167,7 @@ final class IndexPlanner {
             }
         }
         plans.addAll(lookups.values());
+        if (plans.isEmpty()) return UNINDEXED;
         if (plans.size() == 1) return plans.getFirst();
         return intersect ? new Intersection(plans) : new Union(plans);
     }

@@ -30,6 +30,10 @@ final class LikePattern {
         tokens = Arrays.copyOf(parsed, count);
     }
 
+    boolean matchesEveryText() {
+        return tokens.length > 0 && Arrays.stream(tokens).allMatch(token -> token == ANY_RUN);
+    }
+
     boolean match(String text, DeadlineChecker deadlineChecker) {
         int token = 0;
         int offset = 0;
