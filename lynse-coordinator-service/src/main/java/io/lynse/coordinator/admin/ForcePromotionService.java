@@ -161,6 +161,10 @@ public final class ForcePromotionService {
             details += ". The member reports: " + report.problem();
         }
         details +=
+                ReshardingLoss.affectedCollections(authority.image(), group.id())
+                        .map(names -> ". " + names)
+                        .orElse("");
+        details +=
                 ReshardingLoss.ofPromotion(authority.image(), group.id())
                         .map(loss -> ". " + loss)
                         .orElse("");

@@ -8,6 +8,7 @@ import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.health.HealthController;
@@ -35,6 +36,7 @@ class CoordinatorHealth {
             LogSettingsService logSettings,
             AlertLoop alerts,
             ReshardingOverview reshardings,
+            IncompleteShardMonitor incompleteShards,
             ListenerFailures listeners,
             ObjectProvider<HostMonitor> hosts) {
         HostMonitor monitor = hosts.getIfAvailable();
@@ -51,6 +53,7 @@ class CoordinatorHealth {
                                     restores.progress().orElse(null),
                                     monitor == null ? status.peerVersions() : Map.of());
                     report = reshardings.addProblems(report, authority.image());
+                    report = incompleteShards.addProblems(report);
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));

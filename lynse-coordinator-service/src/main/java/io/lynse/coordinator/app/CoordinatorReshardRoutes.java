@@ -5,6 +5,7 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.reshard.CapacitySurvey;
+import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingLoop;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.reshard.ReshardingService;
@@ -24,6 +25,15 @@ class CoordinatorReshardRoutes {
         return new ReshardingOverview(loop::status, new RowCounts(inventory));
     }
 
+    @Bean(initMethod = "start")
+    IncompleteShardMonitor incompleteShardMonitor(
+            MetadataAuthority authority,
+            LeaseElector lease,
+            ClusterHealth health,
+            GroupCalls groups) {
+        return new IncompleteShardMonitor(authority, lease, health, groups);
+    }
+
     @Bean
     ReshardController reshardController(
             MetadataAuthority authority,
@@ -33,11 +43,13 @@ class CoordinatorReshardRoutes {
             GroupCalls groups,
             ShardClients shards,
             ReshardingLoop loop,
+            IncompleteShardMonitor incompleteShards,
             ReshardingOverview overview) {
         var survey = new CapacitySurvey(groups, shards, health);
         return new ReshardController(
                 new ReshardingService(authority, lease, gate, health, survey, loop::endGracePeriod),
-                overview);
+                overview,
+                incompleteShards);
     }
 
     @Bean

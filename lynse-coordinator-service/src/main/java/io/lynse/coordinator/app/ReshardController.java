@@ -1,17 +1,20 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.reshard.CapacityPolicy.Estimate;
+import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.reshard.ReshardingService;
 import io.lynse.coordinator.reshard.ReshardingService.Ending;
 import io.lynse.coordinator.reshard.ReshardingService.Mode;
 import io.lynse.coordinator.reshard.ReshardingService.Plan;
+import io.lynse.coordinator.reshard.ShardRepairPlan;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
+import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
@@ -30,8 +33,13 @@ import java.util.function.BiFunction;
 final class ReshardController {
     private final ReshardingService service;
     private final ReshardingOverview overview;
+    private final IncompleteShardMonitor incompleteShards;
 
-    ReshardController(ReshardingService service, ReshardingOverview overview) {
+    ReshardController(
+            ReshardingService service,
+            ReshardingOverview overview,
+            IncompleteShardMonitor incompleteShards) {
+        this.incompleteShards = incompleteShards;
         this.service = service;
         this.overview = overview;
     }
@@ -76,6 +84,30 @@ final class ReshardController {
     @RoutePolicy(access = Access.ADMIN)
     Envelope finish(JsonObject body, Deadline deadline) {
         return end("reshard_finish", service::finish, body, deadline);
+    }
+
+    /** Allows the repair of incomplete shards, and responds before they are open. */
+    @PostMapping("/cluster/reshard/repair")
+    @RoutePolicy(access = Access.ADMIN)
+    Envelope repair(JsonObject body, Deadline deadline) {
+        body.allowOnly(
+                "database_name", "collection_name", "accept_data_loss", "discard_old_shards");
+        CollectionName name = body.unresolvedCollection();
+        boolean accepted = body.flag("accept_data_loss", false);
+        boolean discard = body.flag("discard_old_shards", false);
+        CollectionImage collection = service.find(name, deadline);
+        ShardRepairPlan plan =
+                AuditedOperation.audited(
+                        "reshard_repair",
+                        Map.of(
+                                "collection",
+                                name,
+                                "accept_data_loss",
+                                accepted,
+                                "discard_old_shards",
+                                discard),
+                        () -> incompleteShards.requestRepair(collection, accepted, discard));
+        return Envelope.of(collection.name()).with("groups", plan.groups());
     }
 
     private static Envelope end(

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,9 @@ import java.util.stream.Collectors;
  * not in the metadata has therefore been dropped, unless the metadata never allocated its id. In
  * that case the metadata is older than the group, for example because the owners were restored from
  * a backup. Nothing may be changed then, because a drop would delete acknowledged rows.
+ *
+ * <p>An {@linkplain IncompleteShards incomplete shard} is neither created nor opened, and the group
+ * keeps its old shards of that collection.
  */
 final class CatalogDiff {
 
@@ -91,6 +95,7 @@ final class CatalogDiff {
         for (CollectionImage collection : declared) {
             CollectionInfo info = stored.get(collection.id());
             if (info == null) {
+                if (IncompleteShards.isSwitched(collection)) continue;
                 // A missing source tells the resharding that the metadata predates the switch.
                 Resharding resharding = collection.resharding();
                 if (resharding != null && !resharding.isSwitched()) continue;
@@ -121,7 +126,9 @@ final class CatalogDiff {
                         .flatMap(collection -> collection.generations().stream())
                         .filter(generation -> generation.table().groups().contains(group))
                         .map(Generation::id)
-                        .collect(Collectors.toSet());
+                        .collect(Collectors.toCollection(HashSet::new));
+        for (CollectionImage incomplete : IncompleteShards.in(image, group, actual))
+            known.addAll(IncompleteShards.oldShards(incomplete, actual));
         stored.stream()
                 .filter(id -> !known.contains(id))
                 .sorted(Comparator.comparingLong(CollectionId::value))
@@ -135,7 +142,7 @@ final class CatalogDiff {
 
     /**
      * Corrects the access that a restore or a forced promotion has left. Before a switch, only the
-     * resharding changes the access.
+     * resharding changes the access of a complete shard.
      */
     private static void addAccessRepairs(
             ClusterImage image,
@@ -144,7 +151,6 @@ final class CatalogDiff {
             List<CatalogRepair> repairs) {
         for (CollectionImage collection : image.collections().values()) {
             Resharding resharding = collection.resharding();
-            if (resharding != null && !resharding.isSwitched()) continue;
             long version = resharding == null ? image.metaEpoch() : resharding.version();
             for (Generation generation : collection.generations()) {
                 CollectionId id = generation.id();
@@ -153,7 +159,16 @@ final class CatalogDiff {
                                 id.equals(collection.id()) ? Mode.OPEN : Mode.RETIRED, version);
                 CollectionAccess access =
                         actual.access().getOrDefault(id, CollectionAccess.INITIAL);
-                if (!stored.contains(id) || access.mode() == wanted.mode()) continue;
+                if (!stored.contains(id) || access.mode() == Mode.RECEIVING) continue;
+                if (IncompleteShards.mustClose(collection, id, access)) {
+                    // The same version has no effect if the shard was completed after the listing.
+                    repairs.add(
+                            new CatalogRepair.SetAccess(
+                                    id, new CollectionAccess(Mode.RECEIVING, access.version())));
+                    continue;
+                }
+                if (resharding != null && !resharding.isSwitched()) continue;
+                if (access.mode() == wanted.mode()) continue;
                 // A restored group can be ahead of the image, in a later resharding.
                 repairs.add(
                         new CatalogRepair.SetAccess(

@@ -8,6 +8,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Names the collections that can lose old rows if a shard group returns to an earlier state.
@@ -17,6 +18,9 @@ import java.util.function.Predicate;
  */
 public final class ReshardingLoss {
     private static final int NAMES_MAX = 10;
+    private static final String CONSEQUENCE =
+            ", the group's shard rejects requests until it is repaired. Unless the old shards of a"
+                + " resharding still exist, rows of any age can be lost";
 
     private ReshardingLoss() {}
 
@@ -28,10 +32,9 @@ public final class ReshardingLoss {
         return names(image, group, collection -> !collection.id().equals(collection.origin()))
                 .map(
                         names ->
-                                "If the member's data predates the resharding of "
+                                "If the member's data predates the resharding or replacement of "
                                         + names
-                                        + ", rows that were written at any earlier time can be"
-                                        + " lost too");
+                                        + CONSEQUENCE);
     }
 
     /**
@@ -42,10 +45,38 @@ public final class ReshardingLoss {
         return names(image, group, ReshardingLoss::awaitsUpload)
                 .map(
                         names ->
-                                "The checkpoint may predate the resharding of "
+                                "If the checkpoint predates the resharding or replacement of "
                                         + names
-                                        + ", so rows that were written at any earlier time can be"
-                                        + " lost. A restore of the whole cluster keeps those rows");
+                                        + CONSEQUENCE);
+    }
+
+    /** Describes the possible loss if the metadata, like the group, may predate a switch. */
+    public static Optional<String> ofMetadataRecovery(ClusterImage image, ShardGroupId group) {
+        return list(image.collections().values().stream()
+                        .filter(
+                                each ->
+                                        each.resharding() != null
+                                                && !each.requireResharding().isSwitched())
+                        .filter(
+                                each ->
+                                        each.generations().stream()
+                                                .anyMatch(
+                                                        generation ->
+                                                                generation
+                                                                        .table()
+                                                                        .groups()
+                                                                        .contains(group))))
+                .map(
+                        names ->
+                                "If the resharding or replacement of "
+                                        + names
+                                        + " has switched, the writes since the switch can be lost"
+                                        + " in every group");
+    }
+
+    /** Names the collections that lose the writes which the group loses. */
+    public static Optional<String> affectedCollections(ClusterImage image, ShardGroupId group) {
+        return names(image, group, _ -> true).map(names -> "The group has shards of " + names);
     }
 
     private static boolean awaitsUpload(CollectionImage collection) {
@@ -55,12 +86,14 @@ public final class ReshardingLoss {
 
     private static Optional<String> names(
             ClusterImage image, ShardGroupId group, Predicate<CollectionImage> affected) {
-        List<String> names =
+        return list(
                 image.collections().values().stream()
                         .filter(affected)
-                        .filter(collection -> collection.table().groups().contains(group))
-                        .map(collection -> collection.name().toString())
-                        .toList();
+                        .filter(collection -> collection.table().groups().contains(group)));
+    }
+
+    private static Optional<String> list(Stream<CollectionImage> collections) {
+        List<String> names = collections.map(collection -> collection.name().toString()).toList();
         if (names.isEmpty()) return Optional.empty();
         int listed = Math.min(names.size(), NAMES_MAX);
         String rest = listed < names.size() ? " and " + (names.size() - listed) + " more" : "";

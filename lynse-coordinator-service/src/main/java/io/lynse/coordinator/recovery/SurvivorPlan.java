@@ -1,5 +1,6 @@
 package io.lynse.coordinator.recovery;
 
+import io.lynse.coordinator.failover.ReshardingLoss;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -158,7 +160,15 @@ record SurvivorPlan(
                         "Group "
                                 + group.id()
                                 + " has no intact survivor that is known to be in sync, so its"
-                                + " latest acknowledged writes may be missing.");
+                                + " latest acknowledged writes may be missing."
+                                + Stream.of(
+                                                ReshardingLoss.affectedCollections(
+                                                        base, group.id()),
+                                                ReshardingLoss.ofPromotion(base, group.id()),
+                                                ReshardingLoss.ofMetadataRecovery(base, group.id()))
+                                        .flatMap(Optional::stream)
+                                        .map(sentence -> " " + sentence + ".")
+                                        .collect(Collectors.joining()));
             }
             if (reports.values().stream()
                     .anyMatch(log -> log.largestCollectionId() >= base.nextCollectionId())) {

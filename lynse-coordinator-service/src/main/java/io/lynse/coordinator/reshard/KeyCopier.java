@@ -191,7 +191,6 @@ final class KeyCopier {
         return calls.onPrimary(
                 part,
                 deadline,
-                (node, fence, attempt) ->
-                        node.describe(fence.toStrongRead(), part.id(), false, attempt));
+                (node, fence, attempt) -> node.describeGeneration(fence, part.id(), attempt));
     }
 }

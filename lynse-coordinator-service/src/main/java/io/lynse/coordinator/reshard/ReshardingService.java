@@ -264,6 +264,11 @@ public final class ReshardingService {
         return authority.confirmedImage(deadline.atMost(METADATA_TIMEOUT));
     }
 
+    /** Returns the collection with this name or alias from a confirmed image. */
+    public CollectionImage find(CollectionName name, Deadline deadline) {
+        return find(confirmedImage(deadline), name);
+    }
+
     private static CollectionImage find(ClusterImage image, CollectionName name) {
         if (!image.databases().contains(name.database()))
             throw new LynseException(new LynseError.NotFound("database", name.database()));

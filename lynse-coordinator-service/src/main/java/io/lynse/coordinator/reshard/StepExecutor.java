@@ -1,10 +1,13 @@
 package io.lynse.coordinator.reshard;
 
+import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.upload.ImageUploader;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding;
@@ -66,15 +69,27 @@ public final class StepExecutor {
                 yield then.apply(Objects.requireNonNull(changed.resharding()));
             }
             case Step.Finish(var command, var then) -> {
+                if (resharding.phase() != Resharding.Phase.CANCELLING)
+                    requireCompleteTarget(collection, deadline);
                 var _ = commands.propose(command, deadline.atMost(PROPOSAL_TIMEOUT));
                 yield then.get();
             }
             case Step.Create(var parts, var access, var then) -> {
-                onAll(parts, part -> generations.create(part, collection, access, deadline));
+                onAll(
+                        parts,
+                        part -> {
+                            requireComplete(part, collection, deadline);
+                            generations.create(part, collection, access, deadline);
+                        });
                 yield then.get();
             }
             case Step.SetAccess(var parts, var access, var then) -> {
-                onAll(parts, part -> generations.setAccess(part, access, deadline));
+                onAll(
+                        parts,
+                        part -> {
+                            requireComplete(part, collection, deadline);
+                            generations.setAccess(part, access, deadline);
+                        });
                 yield then.get();
             }
             case Step.ReadChanges(var cursors, var then) ->
@@ -119,6 +134,7 @@ public final class StepExecutor {
             case Step.ReadChecksums(var parts, var then) ->
                     then.apply(fromAll(parts, part -> generations.readChecksum(part, deadline)));
             case Step.UploadCheckpoints(var parts, var then) -> {
+                requireCompleteTarget(collection, deadline);
                 if (images.hasStore()) onAll(parts, this::uploadCheckpoint);
                 yield then.get();
             }
@@ -134,6 +150,28 @@ public final class StepExecutor {
             }
             case Step.Done _, Step.Failed _ -> step;
         };
+    }
+
+    /** The source is needed for as long as a shard of the target is incomplete. */
+    private void requireCompleteTarget(CollectionImage collection, Deadline deadline) {
+        CollectionImage target = collection.in(collection.requireResharding().target());
+        onAll(
+                GenerationPart.of(target.generation()),
+                part -> requireComplete(part, target, deadline));
+    }
+
+    /** Throws if the part is an incomplete shard of the current generation. */
+    private void requireComplete(
+            GenerationPart part, CollectionImage collection, Deadline deadline) {
+        if (part.id().equals(collection.id())
+                && IncompleteShards.isSwitched(collection)
+                && IncompleteShards.isIncomplete(
+                        collection, generations.readAccess(part, deadline))) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "the shard of collection %s in shard group %s is incomplete; see lynse status"
+                                    .formatted(collection.name(), part.group())));
+        }
     }
 
     /** Sizes the pages so that those of both generations reach about equally far. */

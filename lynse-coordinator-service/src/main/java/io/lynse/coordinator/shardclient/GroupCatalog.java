@@ -47,4 +47,13 @@ public record GroupCatalog(
         vectorFields = Map.copyOf(vectorFields);
         access = Map.copyOf(access);
     }
+
+    /** Returns {@link CollectionAccess#MISSING} if the group lacks the generation. */
+    public CollectionAccess accessOf(CollectionId id) {
+        CollectionAccess listed = access.get(id);
+        if (listed != null) return listed;
+        return collections.stream().anyMatch(info -> info.id().equals(id))
+                ? CollectionAccess.INITIAL
+                : CollectionAccess.MISSING;
+    }
 }

@@ -7,6 +7,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.lynse.coordinator.status.NodeState;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
@@ -468,6 +469,8 @@ public final class ShardClient {
     public Map<CollectionId, CollectionPart> collectionParts(GroupFence fence, Deadline deadline) {
         var parts = new HashMap<CollectionId, CollectionPart>();
         for (CollectionState state : collectionsReply(fence, deadline).getCollectionsList()) {
+            if (calls.decode(state.getAccess(), ReshardWire::access).mode()
+                    == CollectionAccess.Mode.RECEIVING) continue;
             CollectionPart.of(state.getRows(), state.getTombstones(), state.getIndexState())
                     .ifPresent(part -> parts.put(new CollectionId(state.getCollectionId()), part));
         }
@@ -483,6 +486,21 @@ public final class ShardClient {
         return StorageReport.of(
                 calls.call(
                         CallErrors.Kind.READ, () -> calls.stub(deadline).measureStorage(request)));
+    }
+
+    /** Returns the statistics of a generation, even if it rejects clients' reads. */
+    public CollectionStats describeGeneration(
+            GroupFence fence, CollectionId id, Deadline deadline) {
+        try {
+            return describe(fence.toStrongRead(), id, false, deadline);
+        } catch (LynseException failed) {
+            if (!(failed.error() instanceof LynseError.Sealed)) throw failed;
+            return collectionsReply(fence, deadline).getCollectionsList().stream()
+                    .map(state -> calls.decode(state, Wire::stats))
+                    .filter(stats -> stats.info().id().equals(id))
+                    .findFirst()
+                    .orElseThrow(() -> failed);
+        }
     }
 
     private ListCollectionsReply collectionsReply(GroupFence fence, Deadline deadline) {

@@ -54,6 +54,13 @@ class ReshardingLossTest {
     }
 
     @Test
+    void recoveredMetadataMayLackASwitch() {
+        assertThat(ReshardingLoss.ofMetadataRecovery(sealing.image(), GROUP).orElseThrow())
+                .contains("db/rows");
+        assertThat(ReshardingLoss.ofMetadataRecovery(switched.image(), GROUP)).isEmpty();
+    }
+
+    @Test
     void aLongListIsShortened() {
         ReshardImages many = ReshardImages.shardNodes(2);
         for (int i = 0; i < 12; i++) many = reshard(many, "rows" + i, 1, 2);

@@ -67,7 +67,7 @@ public record ReshardImages(ClusterImage image) {
         return new ReshardImages(next);
     }
 
-    CollectionImage collection(String name) {
+    public CollectionImage collection(String name) {
         return Objects.requireNonNull(image.collection(new CollectionName("db", name)));
     }
 

@@ -12,7 +12,12 @@ import org.springframework.web.bind.annotation.PostMapping;
 /** Refuses the resharding commands with advice, because one node has no other shard group. */
 @Controller
 final class StandaloneReshardController {
-    @PostMapping({"/cluster/reshard", "/cluster/reshard/cancel", "/cluster/reshard/finish"})
+    @PostMapping({
+        "/cluster/reshard",
+        "/cluster/reshard/cancel",
+        "/cluster/reshard/finish",
+        "/cluster/reshard/repair"
+    })
     @RoutePolicy(access = Access.ADMIN)
     Envelope refuse() {
         throw new LynseException(

@@ -816,7 +816,13 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 case LynseError.NotFound _ -> Optional.empty();
                 // A collection with corrupt files is still in the catalog, so it must be listed.
                 case LynseError.Unavailable(String reason, _) ->
-                        Optional.of(Wire.state(info).toBuilder().setIndexState(reason).build());
+                        Optional.of(
+                                Wire.state(info).toBuilder()
+                                        .setIndexState(reason)
+                                        .setAccess(
+                                                ReshardWire.message(
+                                                        engine.catalog().access(info.id())))
+                                        .build());
                 default -> throw failed;
             };
         }

@@ -81,6 +81,19 @@ final class ReshardCommand implements Callable<Integer> {
     private boolean finish;
 
     @Option(
+            names = "--repair",
+            description = "fill and open the shards that a recovery has left incomplete")
+    private boolean repair;
+
+    @Option(names = "--accept-data-loss", description = "repair even if rows may be missing")
+    private boolean acceptDataLoss;
+
+    @Option(
+            names = "--discard-old-shards",
+            description = "if rows may be missing, repair without the remaining old shards")
+    private boolean discardOldShards;
+
+    @Option(
             names = {"--detach", "--no-wait"},
             description = "return as soon as the cluster has accepted the command")
     private boolean detach;
@@ -95,15 +108,20 @@ final class ReshardCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         validate();
         try (LynseClient client = cluster.connect()) {
-            JsonNode result = shards != null ? start(client, shards) : end(client);
+            JsonNode result =
+                    shards != null ? start(client, shards) : repair ? repair(client) : end(client);
             if (format == OutputFormat.JSON) print(spec.commandLine().getOut(), result.toString());
             return result.path("obstacles").isEmpty() ? 0 : 1;
         }
     }
 
     private void validate() {
-        int actions = (shards != null ? 1 : 0) + (cancel ? 1 : 0) + (finish ? 1 : 0);
-        if (actions != 1) throw usage("give exactly one of --shards, --cancel and --finish");
+        int actions =
+                (shards != null ? 1 : 0) + (cancel ? 1 : 0) + (finish ? 1 : 0) + (repair ? 1 : 0);
+        if (actions != 1)
+            throw usage("give exactly one of --shards, --cancel, --finish and --repair");
+        if (!repair && (acceptDataLoss || discardOldShards))
+            throw usage("--accept-data-loss and --discard-old-shards apply only to --repair");
         if (shards == null && (dryRun || force))
             throw usage("--dry-run and --force apply only to --shards");
         if (dryRun && (force || detach))
@@ -140,6 +158,22 @@ final class ReshardCommand implements Callable<Integer> {
         JsonNode switched = monitor(client, plan).awaitSwitch(count);
         report(name + " has " + width + ". The old shards are dropped after a grace period.");
         return switched;
+    }
+
+    private JsonNode repair(LynseClient client) {
+        Map<String, Object> body = LynseClient.requestBody(target);
+        body.putAll(
+                Map.of("accept_data_loss", acceptDataLoss, "discard_old_shards", discardOldShards));
+        JsonNode result = post(client, ReshardMonitor.PATH + "/repair", body);
+        String name = ReshardingText.name(result);
+        report(
+                result.path("groups").isEmpty()
+                        ? name + " has no incomplete shard"
+                        : "repairing "
+                                + name
+                                + "; lynse status reports shard_incomplete until the shards are"
+                                + " open");
+        return result;
     }
 
     private JsonNode end(LynseClient client) throws InterruptedException {

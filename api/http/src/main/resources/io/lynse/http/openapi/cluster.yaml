@@ -151,6 +151,11 @@ Resharding:
         obstacles: [string]
     POST /cluster/reshard/cancel: {summary: Cancel a resharding before its switch, body: *collection, params: ReshardingEnd}
     POST /cluster/reshard/finish: {summary: Drop the old shards without the grace period, body: *collection, params: ReshardingEnd}
+    POST /cluster/reshard/repair:
+      summary: Fill and open the shards that a recovery has left incomplete
+      description: If rows may be lost, the status is 409, unless accept_data_loss is true.
+      body: {<<: *collection, accept_data_loss: *off, discard_old_shards: *off}
+      params: {database_name: string, collection_name: string, groups: [string]}
 
 Cluster:
   description: Operator commands. They reject unknown keys. Equal nodes reject add-replica, add-group and move.

@@ -25,6 +25,8 @@ public enum HealthCode {
     RESTORE_RUNNING,
     /** Several attempts to reshard a collection have failed. */
     RESHARDING_FAILING,
+    /** A shard group has returned to a state from before the switch of a collection. */
+    SHARD_INCOMPLETE,
     /** The processes of the cluster run different versions. */
     MIXED_VERSIONS,
     /** An alert rule cannot be evaluated completely. */
