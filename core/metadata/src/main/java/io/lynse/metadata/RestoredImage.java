@@ -79,6 +79,15 @@ public final class RestoredImage {
                 source.logSettings() == null ? null : source.logSettings().restored());
     }
 
+    /** Returns the image with a switch that only the checkpoints show. */
+    public static ClusterImage withSwitch(
+            ClusterImage image, CollectionImage collection, long version) {
+        return new ImageUpdate(image)
+                .withResharding(
+                        collection.origin(),
+                        collection.requireResharding().in(Resharding.Phase.SWITCHED, version));
+    }
+
     /** Skips ids that clients may have received for rows that the restore does not contain. */
     private static CollectionImage withoutReusedIds(CollectionImage collection) {
         long next = collection.nextId();

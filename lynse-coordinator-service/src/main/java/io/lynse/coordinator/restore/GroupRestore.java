@@ -155,7 +155,12 @@ final class GroupRestore {
                 ReshardingLoss.ofRestore(image, id).orElse(null),
                 lossAccepted,
                 chosen == null ? null : chosen.uri())) {
-            case RestoreStep.Forbidden(String reason) -> fail(reason);
+            case RestoreStep.Forbidden(String reason) ->
+                    fail(
+                            reason
+                                    + ReshardingLoss.affectedCollections(image, id)
+                                            .map(names -> ". " + names)
+                                            .orElse(""));
             case RestoreStep.AwaitBinding() -> {}
             case RestoreStep.NoEmptyMember() -> {
                 if (!placed && chosen == null && !group.awaitsRestore()) place(image, group);

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.restore;
 
+import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.coordinator.restore.GroupRestore.RestoreContext;
 import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.coordinator.shardclient.GroupFence;
@@ -8,6 +9,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
+import io.lynse.metadata.Resharding;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
@@ -48,6 +50,12 @@ final class RestoredCatalog {
                                 new GroupFence(group.id(), group.epoch()),
                                 Deadline.after(CALL_TIMEOUT));
         ClusterImage image = context.authority().confirmedImage(Deadline.after(CALL_TIMEOUT));
+        if (hasOutdatedAccess(image, catalog) && !fieldsDeadline.passed()) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "shard group " + group.id() + " has not closed its outdated shards yet",
+                            CALL_TIMEOUT));
+        }
         for (CollectionInfo stored : catalog.collections()) {
             if (stored.dimension() > 0
                     && image.collection(stored.id())
@@ -76,6 +84,19 @@ final class RestoredCatalog {
                     .addKeyValue("reason", failed.getMessage())
                     .log("restored vector fields are missing from the metadata; create them again");
         }
+    }
+
+    /** Returns whether a replaced or an incomplete shard would still accept a write. */
+    private static boolean hasOutdatedAccess(ClusterImage image, GroupCatalog catalog) {
+        for (CollectionImage collection : image.collections().values()) {
+            if (IncompleteShards.mustClose(
+                    collection, collection.id(), catalog.accessOf(collection.id()))) return true;
+            Resharding resharding = collection.resharding();
+            if (resharding != null
+                    && resharding.isSwitched()
+                    && catalog.accessOf(resharding.source().id()).acceptsWrites()) return true;
+        }
+        return false;
     }
 
     /** Returns the commands that create the group's fields that the image lacks. */

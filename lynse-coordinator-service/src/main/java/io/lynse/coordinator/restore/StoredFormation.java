@@ -9,7 +9,6 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.RestoredImage;
 import io.lynse.metadata.Topology;
-import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
@@ -35,7 +34,6 @@ import org.slf4j.LoggerFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -64,25 +62,20 @@ public final class StoredFormation implements FirstImageSource {
 
     @Override
     public void verify() {
-        Optional<StoredBackup> _ = withStore(() -> source(new ArrayList<>()));
+        Optional<RestoreSelection> _ = withStore(this::source);
     }
 
     @Override
     public ClusterImage create(UUID raftGroup) {
         ClusterImage fresh = cluster.firstImage(UUID.randomUUID().toString());
-        var skipped = new ArrayList<String>();
         return withStore(
                 () ->
-                        source(skipped)
-                                .map(state -> restored(raftGroup, fresh, state, skipped))
+                        source().map(selection -> restored(raftGroup, fresh, selection))
                                 .orElse(fresh));
     }
 
-    /**
-     * Returns the state to restore, or empty if the cluster starts without data. Adds the accepted
-     * losses to {@code skipped}.
-     */
-    private Optional<StoredBackup> source(List<String> skipped) {
+    /** Returns the state to restore, or empty if the cluster starts without data. */
+    private Optional<RestoreSelection> source() {
         if (store == null) {
             if (settings.isRequested()) throw new ConfigException(RestoreSources.noStoreMessage());
             return Optional.empty();
@@ -102,27 +95,22 @@ public final class StoredFormation implements FirstImageSource {
                             + " cluster, then copy it with `lynse cluster adopt`");
         }
         sources.requireComplete(state);
-        skipped.addAll(sources.skipped());
-        return Optional.of(state);
+        RestoreSelection selection = RestoreSelection.read(store, state, sources.skipped());
+        if (!selection.losses().isEmpty() && !settings.acceptDataLoss()) {
+            throw new ConfigException(
+                    "nothing was restored, because the restore would leave out data: "
+                            + String.join("; ", selection.losses())
+                            + ". Restore another backup, or repeat the command with"
+                            + " --accept-data-loss on every node");
+        }
+        return Optional.of(selection);
     }
 
-    private ClusterImage restored(
-            UUID raftGroup, ClusterImage fresh, StoredBackup selected, List<String> skipped) {
+    private ClusterImage restored(UUID raftGroup, ClusterImage fresh, RestoreSelection selection) {
         ObjectStore objects = Objects.requireNonNull(store);
-        StoredImage stored = Objects.requireNonNull(selected.image());
-        ClusterImage source;
-        try {
-            source = ImageWire.fromBytes(stored.content());
-        } catch (IllegalArgumentException invalid) {
-            throw new ConfigException(
-                    "the object "
-                            + objects.locate(stored.key())
-                            + " is corrupt ("
-                            + invalid.getMessage()
-                            + "); restore a backup");
-        }
-        StoredBackup state =
-                new RestoreSources(objects).limitedToImage(selected, source.nextCollectionId());
+        StoredBackup state = selection.state();
+        StoredImage stored = Objects.requireNonNull(state.image());
+        ClusterImage source = selection.image();
         var epochs = new HashMap<ShardGroupId, Epoch>();
         state.manifests().stream()
                 .filter(manifest -> !manifest.lsn().equals(Lsn.NONE))
@@ -142,9 +130,9 @@ public final class StoredFormation implements FirstImageSource {
         var plan = new StoredRestorePlan(image.clusterId(), Instant.now(), state);
         if (new BucketReader(objects).restorePlan(plan.cluster()).isEmpty())
             objects.put(plan.key(), plan.encode());
-        LossReports.record(objects, BucketLayout.planLosses(plan.cluster()), skipped);
+        LossReports.record(objects, BucketLayout.planLosses(plan.cluster()), selection.losses());
         warnOfOtherFactor(source.topology(), image.topology());
-        source.groups().keySet().forEach(group -> warnOfGaps(group, state, source));
+        source.groups().keySet().forEach(group -> warnIfEmpty(group, state));
         return image;
     }
 
@@ -181,23 +169,11 @@ public final class StoredFormation implements FirstImageSource {
                                 + " set-replication-factor' after the restore");
     }
 
-    private static void warnOfGaps(ShardGroupId group, StoredBackup state, ClusterImage source) {
-        StoredManifest manifest = state.manifest(group).orElse(null);
-        if (manifest == null) {
-            log.atWarn()
-                    .addKeyValue("group", group)
-                    .log("the object store has no checkpoint of this shard group; it starts empty");
-            return;
-        }
-        List<Long> unknown = RestoreSources.unknownCollections(manifest, source.nextCollectionId());
-        if (!unknown.isEmpty()) {
-            log.atWarn()
-                    .addKeyValue("group", group)
-                    .addKeyValue("collection_ids", unknown)
-                    .log(
-                            "collections that were created after the stored cluster image are not"
-                                    + " restored");
-        }
+    private static void warnIfEmpty(ShardGroupId group, StoredBackup state) {
+        if (state.manifest(group).isPresent()) return;
+        log.atWarn()
+                .addKeyValue("group", group)
+                .log("the object store has no checkpoint of this shard group; it starts empty");
     }
 
     private static <T> T withStore(Supplier<T> step) {

@@ -206,7 +206,7 @@ public final class CopyImport {
                                 "warning: the collection "
                                         + each.info().name()
                                         + " was created after the last /checkpoint, and is not part"
-                                        + " of the backup")
+                                        + " of the backup; a restore needs --accept-data-loss")
                 .distinct()
                 .toList();
     }

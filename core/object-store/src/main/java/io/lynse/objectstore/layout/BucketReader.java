@@ -177,6 +177,13 @@ public final class BucketReader {
         return manifest;
     }
 
+    /** Returns whether the group has a later manifest, usable or not. */
+    public boolean isSuperseded(StoredManifest manifest) {
+        return restorePointInfo(manifest.cluster(), manifest.group())
+                .filter(newest -> !newest.key().equals(manifest.key()))
+                .isPresent();
+    }
+
     private Optional<ObjectInfo> restorePointInfo(String cluster, ShardGroupId group) {
         for (Epoch epoch : epochs(cluster, group).reversed()) {
             Optional<ObjectInfo> last =

@@ -117,6 +117,14 @@ public record StoredManifest(
         return BucketLayout.manifest(cluster, group, epoch, serial);
     }
 
+    /** Returns the manifest for a restore that leaves out some writes after the given time. */
+    public StoredManifest completeAtMostUntil(Instant limit) {
+        return limit.isBefore(completeUntil)
+                ? new StoredManifest(
+                        cluster, group, epoch, serial, lsn, limit, lastSequence, files, blocks)
+                : this;
+    }
+
     /** Returns the files, followed by the segments of the blocks in the store. */
     public List<ReferencedObject> objects() {
         var objects = new ArrayList<ReferencedObject>();

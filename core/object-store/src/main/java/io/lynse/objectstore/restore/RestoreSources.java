@@ -249,7 +249,7 @@ public final class RestoreSources {
      * Returns the ids from {@code nextCollectionId} up that have files in the manifest. The ids of
      * log streams and blob companions have 19 digits, and are ignored.
      */
-    public static List<Long> unknownCollections(StoredManifest manifest, long nextCollectionId) {
+    private static List<Long> unknownCollections(StoredManifest manifest, long nextCollectionId) {
         return manifest.files().stream()
                 .map(each -> each.file().path())
                 .filter(path -> path.matches(COLLECTIONS + "\\d{1,18}/.*"))

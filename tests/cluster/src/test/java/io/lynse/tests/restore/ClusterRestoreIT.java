@@ -8,7 +8,11 @@ import io.lynse.config.settings.ApiKeys;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Ids;
+import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
@@ -18,19 +22,27 @@ import io.lynse.tests.inprocess.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Restores a cluster from {@code cluster.json} whose group sg0 has one member, and sg1 two. */
 class ClusterRestoreIT {
     private static final Map<String, Object> RESTORE = Map.of("lynse.restore.from-bucket", true);
+
+    private static final Map<String, Object> NARROW =
+            Map.of("database_name", "db", "collection_name", "narrow");
 
     @TempDir Path directory;
     private final List<Integer> ports = FreePorts.find(4);
@@ -105,14 +117,7 @@ class ClusterRestoreIT {
         startNodes("first", Map.of());
         try (Server coordinator = startCoordinator("first", Map.of(), 0)) {
             Api api = coordinator.api();
-            var data = new SampleData(api);
-            data.load();
-            var narrow = Map.of("database_name", "db", "collection_name", "narrow");
-            api.callWithRetry(
-                    "/required_collection",
-                    RequestBodies.merge(narrow, Map.of("dim", 2, "shards", 1)));
-            data.upload();
-
+            loadNarrow(api);
             // Without a store on one node, the uploads after the switch cannot complete.
             stopNode(0);
             nodes.put(
@@ -120,16 +125,8 @@ class ClusterRestoreIT {
                     Server.node(directory.resolve("first0"), "127.0.0.1", ports.get(0), Map.of()));
             // The replica misses the resharding.
             stopNode(2);
-            var widened = RequestBodies.merge(narrow, Map.of("shards", 2, "force", true));
-            await().atMost(Server.TIMEOUT)
-                    .untilAsserted(() -> api.call("/cluster/reshard", widened));
-            await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    api.get("/cluster/reshard")
-                                            .params()
-                                            .at("/reshardings/0/switched")
-                                            .asBoolean(false));
+            widen(api);
+
             stopNode(1);
             startNode(2, "first", Map.of());
             awaitRefusal(api, "force-promote", Map.of("group", "sg1", "to", uri(2)), 400);
@@ -141,7 +138,156 @@ class ClusterRestoreIT {
             var accepted = Map.of("group", "sg1", "accept_data_loss", true);
             await().atMost(Server.TIMEOUT)
                     .untilAsserted(() -> api.call("/cluster/restore-group", accepted));
+            awaitCount(api, "old", ids("old").size());
         }
+    }
+
+    @Test
+    void aRestoreDuringTheUploadsOfAReshardingKeepsTheUploadedWrites() throws IOException {
+        startNodes("first", Map.of());
+        try (Server coordinator = startCoordinator("first", Map.of())) {
+            Api api = coordinator.api();
+            loadNarrow(api);
+            stopNode(0);
+            nodes.put(
+                    0,
+                    Server.node(directory.resolve("first0"), "127.0.0.1", ports.get(0), Map.of()));
+            widen(api);
+            api.call("/delete", RequestBodies.merge(NARROW, Map.of("where", "kind = 'old'")));
+            add(api, "new");
+            api.call("/checkpoint", NARROW);
+        }
+        stopNodes();
+
+        startNodes("second", RESTORE);
+        try (Server coordinator = startCoordinator("second", RESTORE)) {
+            new SampleData(coordinator.api()).awaitReady();
+            // Only sg1 has uploaded the writes after the switch.
+            awaitCount(coordinator.api(), "new", rowsIn(1, "new"));
+            awaitCount(coordinator.api(), "old", rowsIn(0, "old"));
+        }
+    }
+
+    @Test
+    void aShardFromBeforeAFinishedReshardingNeedsConsentAndKeepsItsRows() throws IOException {
+        startNodes("first", Map.of());
+        Path uploads;
+        Path earlier = directory.resolve("earlier");
+        try (Server coordinator = startCoordinator("first", Map.of())) {
+            Api api = coordinator.api();
+            loadNarrow(api);
+            String home =
+                    api.call("/get_collection_config", NARROW)
+                            .at("/config/bucket_to_group/0")
+                            .asString();
+            try (Stream<Path> all = Files.walk(directory.resolve("store"))) {
+                uploads =
+                        all.filter(each -> each.endsWith("groups/" + home))
+                                .findFirst()
+                                .orElseThrow();
+            }
+            FileSystemUtils.copyRecursively(uploads, earlier);
+            widen(api);
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            () ->
+                                    !api.call("/cluster/reshard/finish", NARROW)
+                                            .path("changed")
+                                            .asBoolean());
+            new SampleData(api).upload();
+        }
+        stopNodes();
+        FileSystemUtils.deleteRecursively(uploads);
+        Files.move(earlier, uploads);
+
+        startNodes("second", RESTORE);
+        assertThatThrownBy(() -> startCoordinator("second", RESTORE).close())
+                .hasStackTraceContaining("db/narrow")
+                .hasStackTraceContaining("--accept-data-loss");
+        try (Server coordinator =
+                startCoordinator(
+                        "second",
+                        RequestBodies.merge(
+                                RESTORE, Map.of("lynse.restore.accept-data-loss", true)))) {
+            Api api = coordinator.api();
+            var data = new SampleData(api);
+            data.awaitReady();
+            assertThat(data.status().at("/restore/missing").toString()).contains("db/narrow");
+            await().atMost(Server.TIMEOUT).until(() -> reportsIncompleteShard(api));
+            assertThat(api.post("/count", NARROW).status()).isEqualTo(503);
+            awaitRefusal(api, "reshard/repair", NARROW, 409);
+
+            api.call(
+                    "/cluster/reshard/repair",
+                    RequestBodies.merge(NARROW, Map.of("accept_data_loss", true)));
+            awaitCount(api, "old", ids("old").size());
+            await().atMost(Server.TIMEOUT).until(() -> !reportsIncompleteShard(api));
+        }
+    }
+
+    private static boolean reportsIncompleteShard(Api api) throws IOException {
+        return api.get("/api/v1/cluster/health")
+                .json()
+                .findValuesAsString("code")
+                .contains("shard_incomplete");
+    }
+
+    private static void loadNarrow(Api api) throws IOException {
+        var data = new SampleData(api);
+        data.load();
+        api.callWithRetry(
+                "/required_collection", RequestBodies.merge(NARROW, Map.of("dim", 2, "shards", 1)));
+        add(api, "old");
+        data.upload();
+    }
+
+    private static void widen(Api api) {
+        var widened = RequestBodies.merge(NARROW, Map.of("shards", 2, "force", true));
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                api.call("/cluster/reshard", widened)
+                                                        .path("switched")
+                                                        .asBoolean())
+                                        .isTrue());
+    }
+
+    private static List<String> ids(String kind) {
+        return IntStream.range(0, 60).mapToObj(number -> kind + number).toList();
+    }
+
+    private static void add(Api api, String kind) throws IOException {
+        List<String> ids = ids(kind);
+        api.call(
+                "/add",
+                RequestBodies.merge(
+                        NARROW,
+                        Map.of(
+                                "ids",
+                                ids,
+                                "vectors",
+                                Collections.nCopies(ids.size(), List.of(1, 2)),
+                                "fields",
+                                Collections.nCopies(ids.size(), Map.of("kind", kind)))));
+    }
+
+    /** Counts the rows that belong to one of the two groups after {@link #widen}. */
+    private static long rowsIn(int group, String kind) {
+        Ids ids = Ids.of(ids(kind).stream().<RowId>map(RowId.TextId::new).toList());
+        return IntStream.of(new BucketHash(new CollectionName("db", "narrow"), 64).bucketsOf(ids))
+                .filter(bucket -> bucket % 2 == group)
+                .count();
+    }
+
+    private static void awaitCount(Api api, String kind, long expected) {
+        var body = RequestBodies.merge(NARROW, Map.of("where", "kind = '" + kind + "'"));
+        ApiResponse first =
+                await().atMost(Server.TIMEOUT)
+                        .until(
+                                () -> api.post("/count", body),
+                                response -> response.status() == 200);
+        assertThat(first.params().path("count").asLong()).as(kind).isEqualTo(expected);
     }
 
     private static void awaitRefusal(Api api, String command, Map<String, ?> body, int status) {

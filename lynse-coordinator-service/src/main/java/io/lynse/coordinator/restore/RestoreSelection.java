@@ -1,0 +1,82 @@
+package io.lynse.coordinator.restore;
+
+import io.lynse.coordinator.config.ConfigException;
+import io.lynse.coordinator.restore.RestoreDecision.Cause;
+import io.lynse.coordinator.restore.RestoreDecision.Loss;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.wire.ImageWire;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredImage;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.restore.RestoreSources;
+import io.lynse.objectstore.store.ObjectStore;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The checkpoints and the image that a new cluster restores.
+ *
+ * @param losses describes what the restore leaves out
+ */
+record RestoreSelection(StoredBackup state, ClusterImage image, List<String> losses) {
+    /**
+     * Reads the catalogs of a state's checkpoints, and applies {@link RestoreDecision}. Blocks.
+     *
+     * @param skipped describes the unusable objects that the selection of the state has skipped
+     */
+    static RestoreSelection read(ObjectStore store, StoredBackup selected, List<String> skipped) {
+        StoredImage stored = Objects.requireNonNull(selected.image());
+        ClusterImage image = decode(store, stored);
+        var sources = new RestoreSources(store);
+        StoredBackup limited = sources.limitedToImage(selected, image.nextCollectionId());
+        var losses = new LinkedHashSet<Loss>();
+        var manifests = new ArrayList<StoredManifest>();
+        var catalogs = new HashMap<ShardGroupId, CheckpointCatalog>();
+        var older = new ArrayList<ShardGroupId>();
+        for (StoredManifest newest : selected.manifests()) {
+            ShardGroupId group = newest.group();
+            StoredManifest manifest = newest;
+            CheckpointCatalog catalog = CheckpointCatalog.read(store, newest);
+            if (losses.addAll(RestoreDecision.newerThanImage(image, group, catalog))) {
+                manifest = limited.manifest(group).orElseThrow();
+                catalog = CheckpointCatalog.read(store, manifest);
+                if (!RestoreDecision.newerThanImage(image, group, catalog).isEmpty())
+                    manifest = manifest.completeAtMostUntil(stored.created());
+            }
+            if (!manifest.key().equals(newest.key())
+                    || (!skipped.isEmpty() && new BucketReader(store).isSuperseded(manifest)))
+                older.add(group);
+            manifests.add(manifest);
+            catalogs.put(group, catalog);
+        }
+        RestoreDecision decision = RestoreDecision.of(image, catalogs);
+        losses.addAll(decision.losses());
+        for (ShardGroupId group : older)
+            losses.addAll(RestoreDecision.ofGroup(decision.image(), group, Cause.OLDER_CHECKPOINT));
+        return new RestoreSelection(
+                new StoredBackup(
+                        selected.cluster(), selected.name(), selected.created(), stored, manifests),
+                decision.image(),
+                Stream.concat(skipped.stream(), losses.stream().map(Loss::describe)).toList());
+    }
+
+    private static ClusterImage decode(ObjectStore store, StoredImage stored) {
+        try {
+            return ImageWire.fromBytes(stored.content());
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigException(
+                    "the object "
+                            + store.locate(stored.key())
+                            + " is corrupt ("
+                            + invalid.getMessage()
+                            + "); restore a backup");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.lynse.coordinator.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.coordinator.reshard.ReshardImages;
+import io.lynse.coordinator.restore.RestoreDecision.Cause;
+import io.lynse.coordinator.restore.RestoreDecision.Loss;
+import io.lynse.metadata.Resharding.Phase;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.reshard.CollectionAccess.Mode;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The collection moves from sg0 to sg0 and sg1. */
+class RestoreDecisionTest {
+    private static final ShardGroupId SG0 = new ShardGroupId("sg0");
+    private static final ShardGroupId SG1 = new ShardGroupId("sg1");
+    private static final CollectionName NAME = new CollectionName("db", "rows");
+    private static final CollectionId SOURCE = new CollectionId(1);
+    private static final CollectionId TARGET = new CollectionId(2);
+
+    private final ReshardImages created = ReshardImages.shardNodes(2).create("rows", 4, 1);
+    private final ReshardImages sealing = created.start("rows", 2).advance("rows", Phase.SEALING);
+    private final ReshardImages uploaded =
+            sealing.advance("rows", Phase.SWITCHED).advance("rows", Phase.UPLOADED);
+    private final long version = sealing.collection("rows").requireResharding().version();
+    private final CollectionAccess open = new CollectionAccess(Mode.OPEN, version);
+    private final CollectionAccess retired = new CollectionAccess(Mode.RETIRED, version);
+    private final CollectionAccess receiving = new CollectionAccess(Mode.RECEIVING, version - 1);
+
+    @Test
+    void oneOpenTargetCompletesTheSwitchWithoutALoss() {
+        RestoreDecision decision =
+                decide(sealing, Map.of(SOURCE, retired, TARGET, open), Map.of(TARGET, receiving));
+        assertThat(decision.image().collections())
+                .isEqualTo(sealing.advance("rows", Phase.SWITCHED).image().collections());
+        assertThat(decision.losses()).isEmpty();
+    }
+
+    @Test
+    void aReopenedSourceDisprovesTheSwitch() {
+        var reopened = new CollectionAccess(Mode.OPEN, version + 1);
+        assertThat(decide(sealing, Map.of(SOURCE, reopened), Map.of(TARGET, open)))
+                .isEqualTo(new RestoreDecision(sealing.image(), List.of()));
+    }
+
+    @Test
+    void aDroppedTargetDisprovesTheSwitch() {
+        var catalogs =
+                Map.of(
+                        SG0,
+                        catalog(Map.of(SOURCE, retired, TARGET, open)),
+                        SG1,
+                        new CheckpointCatalog(Map.of(), TARGET::equals));
+        assertThat(RestoreDecision.of(sealing.image(), catalogs).image())
+                .isEqualTo(sealing.image());
+    }
+
+    @Test
+    void anIncompleteShardWithoutItsSourceIsALoss() {
+        assertThat(decide(uploaded, Map.of(TARGET, open), Map.of(TARGET, receiving)).losses())
+                .containsExactly(new Loss(NAME, SG1, Cause.INCOMPLETE_SHARD));
+    }
+
+    @Test
+    void aGenerationThatTheImageLacksIsALossOnceItIsOpen() {
+        assertThat(
+                        decide(
+                                        created,
+                                        Map.of(SOURCE, retired, TARGET, open),
+                                        Map.of(TARGET, receiving))
+                                .losses())
+                .containsExactly(new Loss(NAME, SG0, Cause.NEWER_THAN_IMAGE));
+    }
+
+    @Test
+    void aGroupWithoutACheckpointLosesItsCollections() {
+        assertThat(RestoreDecision.of(created.image(), Map.of()).losses())
+                .containsExactly(new Loss(NAME, SG0, Cause.NO_CHECKPOINT));
+    }
+
+    private static RestoreDecision decide(
+            ReshardImages stored,
+            Map<CollectionId, CollectionAccess> first,
+            Map<CollectionId, CollectionAccess> second) {
+        return RestoreDecision.of(
+                stored.image(), Map.of(SG0, catalog(first), SG1, catalog(second)));
+    }
+
+    private static CheckpointCatalog catalog(Map<CollectionId, CollectionAccess> access) {
+        var shards = new HashMap<CollectionId, CheckpointCatalog.Shard>();
+        access.forEach((id, each) -> shards.put(id, new CheckpointCatalog.Shard(NAME, each)));
+        return new CheckpointCatalog(shards, access::containsKey);
+    }
+}
