@@ -151,10 +151,7 @@ public abstract class EventCollector {
         PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
         long addedBytes = parts.totalBytes() - bytesBefore;
         encodedBytes += addedBytes;
-        batch.events++;
-        batch.rawBytes += event.rawLength();
-        if (timeNanos == EpochTimes.NONE) batch.withoutTimestamp++;
-        if (event.find(LogEvent.HOST) == null) batch.withoutHost++;
+        batch.add(event, timeNanos != EpochTimes.NONE, id != null, memory);
         accepted++;
         afterEvent(addedBytes);
         return batch;
@@ -254,13 +251,15 @@ public abstract class EventCollector {
 
     private void count(PendingBatch batch, IngestReport.Outcome outcome) {
         switch (outcome) {
-            // Repeated ids count too, because their events are acknowledged.
-            case IngestReport.Stored _ -> {
-                withoutTimestamp += batch.withoutTimestamp;
-                meters.accepted().increment(batch.events);
-                meters.bytes().increment((double) batch.rawBytes);
-                meters.withoutTimestamp().increment(batch.withoutTimestamp);
-                meters.withoutHost().increment(batch.withoutHost);
+            case IngestReport.Stored(var skipped) -> {
+                // The response counts duplicates as accepted, because they are acknowledged.
+                withoutTimestamp += batch.withoutTimestamp();
+                PendingBatch.Totals stored = batch.totalsWithout(skipped.repeated());
+                meters.stored().increment(stored.events());
+                meters.duplicates().increment(batch.events - stored.events());
+                meters.bytes().increment((double) stored.rawBytes());
+                meters.withoutTimestamp().increment(stored.withoutTimestamp());
+                meters.withoutHost().increment(stored.withoutHost());
             }
             case IngestReport.Refused(String reason) -> {
                 accepted -= batch.events;

@@ -7,7 +7,8 @@ import java.util.Locale;
 
 /** The ingest counters of one protocol. */
 public record IngestMeters(
-        Counter accepted,
+        Counter stored,
+        Counter duplicates,
         Counter failed,
         Counter bytes,
         Counter withoutTimestamp,
@@ -16,6 +17,11 @@ public record IngestMeters(
     public static IngestMeters register(MeterRegistry registry, IngestProtocol protocol) {
         return new IngestMeters(
                 counter(registry, protocol, "events", "events that were stored"),
+                counter(
+                        registry,
+                        protocol,
+                        "duplicate.events",
+                        "events dropped as repeats of a stored Loki entry or document id"),
                 counter(registry, protocol, "failed.events", "events refused in a valid request"),
                 counter(registry, protocol, "bytes", "raw bytes of the events that were stored"),
                 counter(
