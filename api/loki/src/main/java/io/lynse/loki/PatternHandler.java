@@ -5,6 +5,7 @@ import static org.springframework.web.bind.annotation.RequestMethod.POST;
 
 import static java.util.Objects.requireNonNull;
 
+import io.lynse.error.ReasonCode;
 import io.lynse.events.query.QueryArgument;
 import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.routetable.Access;
@@ -32,9 +33,6 @@ import java.util.stream.IntStream;
 @RestController
 final class PatternHandler {
     private static final int PATTERNS_MAX = 300;
-
-    /** How release 0.3.0 refuses the options {@code logql} and {@code by} during an upgrade. */
-    private static final String OLDER_SHARD = "the request uses log query protocol";
 
     private final LokiQueries queries;
 
@@ -78,7 +76,8 @@ final class PatternHandler {
                     List.of(LogQl.LEVEL),
                     command.clause("logql=true by=?", QueryArgument.field(LogQl.LEVEL)));
         } catch (QueryException failure) {
-            if (!String.valueOf(failure.getMessage()).contains(OLDER_SHARD)) throw failure;
+            // During an upgrade, a shard of release 0.3.0 refuses the options logql and by.
+            if (failure.reasonCode() != ReasonCode.UNSUPPORTED_QUERY_PROTOCOL) throw failure;
             return queries
                     .aggregate(request, request.range(), request.query(), List.of(), command)
                     .stream()

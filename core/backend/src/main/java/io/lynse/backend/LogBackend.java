@@ -1,6 +1,5 @@
 package io.lynse.backend;
 
-import io.lynse.error.LynseError;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
@@ -22,16 +21,6 @@ public interface LogBackend {
      * list. A standalone node has one shard.
      */
     List<QueryShard> shards();
-
-    /**
-     * Returns whether {@link #ingest} failed because a shard group has too few in-sync members.
-     * Every such error names the setting, whether the coordinator or the primary has detected it.
-     */
-    static boolean isShortOfReplicas(LynseError error) {
-        return (error instanceof LynseError.Unavailable
-                        || error instanceof LynseError.OutcomeUnknown)
-                && error.message().contains("min_active_members");
-    }
 
     /** Returns whether every node that can receive a retry or a continuation supports rotations. */
     default boolean allNodesRotate() {

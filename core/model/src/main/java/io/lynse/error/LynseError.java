@@ -15,16 +15,25 @@ import java.util.List;
 public sealed interface LynseError {
 
     /**
-     * Returns what failed, on what, and what to do next. The text is shown to users, and clients
-     * match on it.
+     * Returns what failed, on what, and what to do next. The text is shown to users, and external
+     * clients match on it. Code in this project uses the type and the {@link #code} instead.
      */
     String message();
+
+    /** Returns the specific cause, or {@link ReasonCode#NONE}. */
+    default ReasonCode code() {
+        return ReasonCode.NONE;
+    }
 
     /**
      * The request is invalid, and nothing was changed. The {@code reason} names the field or the
      * value.
      */
-    record InvalidArgument(String field, String reason) implements LynseError {
+    record InvalidArgument(String field, String reason, ReasonCode code) implements LynseError {
+        public InvalidArgument(String field, String reason) {
+            this(field, reason, ReasonCode.NONE);
+        }
+
         @Override
         public String message() {
             return reason;
@@ -67,7 +76,11 @@ public sealed interface LynseError {
     }
 
     /** The request cannot be served now. Nothing was appended. */
-    record Unavailable(String reason, Duration retryAfter) implements LynseError {
+    record Unavailable(String reason, Duration retryAfter, ReasonCode code) implements LynseError {
+        public Unavailable(String reason, Duration retryAfter) {
+            this(reason, retryAfter, ReasonCode.NONE);
+        }
+
         @Override
         public String message() {
             return reason;
@@ -98,7 +111,11 @@ public sealed interface LynseError {
     }
 
     /** The write was sent but not confirmed, so it may have been applied. */
-    record OutcomeUnknown(String reason) implements LynseError {
+    record OutcomeUnknown(String reason, ReasonCode code) implements LynseError {
+        public OutcomeUnknown(String reason) {
+            this(reason, ReasonCode.NONE);
+        }
+
         @Override
         public String message() {
             return reason;
@@ -165,8 +182,17 @@ public sealed interface LynseError {
      * lists.
      */
     record PartialWrite(
-            String reason, List<RowId> written, List<RowId> refused, List<RowId> unknown)
+            String reason,
+            List<RowId> written,
+            List<RowId> refused,
+            List<RowId> unknown,
+            ReasonCode code)
             implements LynseError {
+        public PartialWrite(
+                String reason, List<RowId> written, List<RowId> refused, List<RowId> unknown) {
+            this(reason, written, refused, unknown, ReasonCode.NONE);
+        }
+
         public PartialWrite {
             written = List.copyOf(written);
             refused = List.copyOf(refused);

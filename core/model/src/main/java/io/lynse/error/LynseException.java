@@ -39,7 +39,8 @@ public final class LynseException extends RuntimeException {
                     LynseError.DeadlineExceeded _,
                     LynseError.OutcomeUnknown _ ->
                     new LynseException(
-                            new LynseError.OutcomeUnknown(completedStep + ": " + error.message()),
+                            new LynseError.OutcomeUnknown(
+                                    completedStep + ": " + error.message(), error.code()),
                             this);
             case LynseError.InvalidArgument _,
                     LynseError.NotFound _,

@@ -1,6 +1,7 @@
 package io.lynse.wire;
 
 import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -19,8 +20,9 @@ public final class ErrorWire {
 
     public static ErrorDetail detail(LynseError error) {
         var out = ErrorDetail.newBuilder();
+        if (error.code() != ReasonCode.NONE) out.setReasonCode(error.code().name());
         switch (error) {
-            case LynseError.InvalidArgument(var field, var reason) ->
+            case LynseError.InvalidArgument(var field, var reason, _) ->
                     out.getInvalidArgumentBuilder().setField(field).setReason(reason);
             case LynseError.NotFound(var kind, var name) ->
                     out.getNotFoundBuilder().setKind(kind).setName(name);
@@ -30,7 +32,7 @@ public final class ErrorWire {
                     out.getStaleEpochBuilder().setGiven(given.value()).setCurrent(current.value());
             case LynseError.NotPrimary(var group, var reason) ->
                     out.getNotPrimaryBuilder().setGroup(group.value()).setReason(reason);
-            case LynseError.Unavailable(var reason, var after) ->
+            case LynseError.Unavailable(var reason, var after, _) ->
                     out.getUnavailableBuilder()
                             .setReason(reason)
                             .setRetryAfterMillis(after.toMillis());
@@ -38,7 +40,7 @@ public final class ErrorWire {
                     out.getOverloadedBuilder()
                             .setReason(reason)
                             .setRetryAfterMillis(after.toMillis());
-            case LynseError.OutcomeUnknown(var reason) ->
+            case LynseError.OutcomeUnknown(var reason, _) ->
                     out.getOutcomeUnknownBuilder().setReason(reason);
             case LynseError.Unauthorized(var reason) ->
                     out.getUnauthorizedBuilder().setReason(reason);
@@ -69,7 +71,8 @@ public final class ErrorWire {
             case INVALID_ARGUMENT ->
                     new LynseError.InvalidArgument(
                             detail.getInvalidArgument().getField(),
-                            detail.getInvalidArgument().getReason());
+                            detail.getInvalidArgument().getReason(),
+                            code(detail));
             case NOT_FOUND ->
                     new LynseError.NotFound(
                             detail.getNotFound().getKind(), detail.getNotFound().getName());
@@ -88,13 +91,15 @@ public final class ErrorWire {
             case UNAVAILABLE ->
                     new LynseError.Unavailable(
                             detail.getUnavailable().getReason(),
-                            Duration.ofMillis(detail.getUnavailable().getRetryAfterMillis()));
+                            Duration.ofMillis(detail.getUnavailable().getRetryAfterMillis()),
+                            code(detail));
             case OVERLOADED ->
                     new LynseError.Overloaded(
                             detail.getOverloaded().getReason(),
                             Duration.ofMillis(detail.getOverloaded().getRetryAfterMillis()));
             case OUTCOME_UNKNOWN ->
-                    new LynseError.OutcomeUnknown(detail.getOutcomeUnknown().getReason());
+                    new LynseError.OutcomeUnknown(
+                            detail.getOutcomeUnknown().getReason(), code(detail));
             case UNAUTHORIZED -> new LynseError.Unauthorized(detail.getUnauthorized().getReason());
             case UNSUPPORTED -> new LynseError.Unsupported(detail.getUnsupported().getFeature());
             case CONFLICT -> new LynseError.Conflict(detail.getConflict().getReason());
@@ -121,10 +126,19 @@ public final class ErrorWire {
                                     .toList(),
                             detail.getPartialWrite().getUnknownList().stream()
                                     .map(Wire::id)
-                                    .toList());
+                                    .toList(),
+                            code(detail));
             case ERROR_NOT_SET ->
                     new LynseError.Internal(
                             "unknown error type; the sender may run a newer version");
         };
+    }
+
+    private static ReasonCode code(ErrorDetail detail) {
+        if (detail.getReasonCode().isEmpty()) return LegacyReasonCodes.of(detail);
+        for (ReasonCode code : ReasonCode.values()) {
+            if (code.name().equals(detail.getReasonCode())) return code;
+        }
+        return ReasonCode.NONE;
     }
 }

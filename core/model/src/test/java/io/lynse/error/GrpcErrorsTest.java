@@ -13,6 +13,8 @@ import io.lynse.wire.v1.ErrorDetail;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
@@ -100,5 +102,42 @@ class GrpcErrorsTest {
         assertThat(new LynseError.Unsupported("where filters").message())
                 .isEqualTo("not supported: where filters");
         assertThat(new LynseException(new LynseError.Conflict("x"))).hasMessage("x").hasNoCause();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsTheReasonCode(ReasonCode code) {
+        for (LynseError error :
+                List.of(
+                        new LynseError.InvalidArgument("f", "x", code),
+                        new LynseError.Unavailable("x", Duration.ZERO, code),
+                        new LynseError.OutcomeUnknown("x", code),
+                        new LynseError.PartialWrite("x", List.of(), List.of(), List.of(), code))) {
+            assertThat(GrpcErrors.fromGrpc(GrpcErrors.toGrpc(error))).contains(error);
+        }
+    }
+
+    @Test
+    void ignoresTheReasonCodeOfANewerRelease() {
+        var error = new LynseError.OutcomeUnknown("x");
+        assertThat(
+                        ErrorWire.error(
+                                ErrorWire.detail(error).toBuilder().setReasonCode("NEWER").build()))
+                .isEqualTo(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    shard group g has 1 active members, min_active_members is 2 | TOO_FEW_IN_SYNC_MEMBERS
+                    shard group g is waiting for b and cannot continue without it: min_active_members is 2 | TOO_FEW_IN_SYNC_MEMBERS
+                    the request uses log query protocol 4, and this node supports 3; upgrade all nodes to the same version | UNSUPPORTED_QUERY_PROTOCOL
+                    the stream min_active_members is corrupt | NONE
+                    """)
+    void suppliesTheReasonCodeOfAnOlderRelease(String text, ReasonCode code) {
+        ErrorDetail sent = ErrorWire.detail(new LynseError.Unavailable(text, Duration.ZERO));
+        assertThat(ErrorWire.error(sent).code()).isEqualTo(code);
     }
 }

@@ -4,6 +4,7 @@ import io.lynse.coordinator.placement.HostLiveness;
 import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.Problem;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.Durability;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.UploadReport;
@@ -39,7 +40,7 @@ record ClusterObservation(
      *
      * @param failure why the latest poll failed, or empty if it succeeded
      */
-    record SeenHost(String name, HostLiveness liveness, String failure) {}
+    record SeenHost(String name, HostLiveness liveness, String failure, ReasonCode failureCode) {}
 
     /**
      * A shard group.
@@ -113,7 +114,12 @@ record ClusterObservation(
      * @param error why the owner is unhealthy, or null if it is healthy
      * @param lost whether the owner's metadata is gone, so that a restart would not help
      */
-    record SeenOwner(String node, boolean responds, @Nullable String error, boolean lost) {}
+    record SeenOwner(
+            String node,
+            boolean responds,
+            @Nullable String error,
+            boolean lost,
+            ReasonCode errorCode) {}
 
     boolean hasEqualNodes() {
         return !hosts.isEmpty();

@@ -83,7 +83,12 @@ public final class ClusterObserver {
             wantedMembers = view.achievableMembers();
             shortages = PlacementPolicy.shortages(view);
             for (HostImage host : view.hosts()) {
-                hosts.add(new SeenHost(host.name(), view.livenessOf(host), monitor.failure(host)));
+                hosts.add(
+                        new SeenHost(
+                                host.name(),
+                                view.livenessOf(host),
+                                monitor.failure(host),
+                                monitor.failureCode(host)));
             }
         }
         Topology topology = image.topology();
@@ -168,7 +173,8 @@ public final class ClusterObserver {
                 nodeName(owner.address().uri(), topology),
                 owner.role() != RaftRole.NONE,
                 owner.error(),
-                owner.lost());
+                owner.lost(),
+                owner.errorCode());
     }
 
     private static String nodeName(String uri, @Nullable Topology topology) {

@@ -6,10 +6,9 @@ import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenOwner;
-import io.lynse.coordinator.shardclient.CallErrors;
-import io.lynse.coordinator.shardclient.TlsFailure;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.error.ReasonCode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,7 @@ final class NodeFaults {
                     && !owner.responds()
                     && !owner.lost()
                     && membersOn(List.of(owner.node())).isEmpty()) {
-                faults.put(owner.node(), faultOf(error, NodeState.UNHEALTHY));
+                faults.put(owner.node(), faultOf(error, owner.errorCode(), NodeState.UNHEALTHY));
             }
         }
     }
@@ -66,14 +65,17 @@ final class NodeFaults {
         return Optional.of(
                 faultOf(
                         host.failure(),
+                        host.failureCode(),
                         host.liveness().isDown() ? NodeState.UNHEALTHY : NodeState.SUSPECT));
     }
 
-    private static Fault faultOf(String failure, NodeState otherwise) {
-        if (TlsFailure.isCertificateFailure(failure))
-            return new Fault(NodeState.WRONG_CERTIFICATE, failure);
+    private static Fault faultOf(String failure, ReasonCode code, NodeState otherwise) {
         return new Fault(
-                failure.contains(CallErrors.KEY_REJECTED) ? NodeState.WRONG_KEY : otherwise,
+                switch (code) {
+                    case CERTIFICATE_REJECTED -> NodeState.WRONG_CERTIFICATE;
+                    case KEY_REJECTED -> NodeState.WRONG_KEY;
+                    default -> otherwise;
+                },
                 failure);
     }
 

@@ -7,6 +7,7 @@ import io.lynse.coordinator.config.MetadataRollbackException;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
@@ -266,7 +267,7 @@ public final class OwnerDiscovery {
                         });
     }
 
-    private record Round(FormationDecision formation, Map<NodeAddress, String> failures) {}
+    private record Round(FormationDecision formation, Map<NodeAddress, LynseError> failures) {}
 
     private RaftMetadataAuthority follow(
             List<NodeAddress> owners, ImageFollower first, StateFile cache) {

@@ -4,6 +4,7 @@ import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 
@@ -25,14 +26,14 @@ import java.util.stream.Collectors;
  * @param failures the error of each node that did not respond
  */
 record OwnerSurvey(
-        Map<NodeAddress, @Nullable OwnerState> states, Map<NodeAddress, String> failures) {
+        Map<NodeAddress, @Nullable OwnerState> states, Map<NodeAddress, LynseError> failures) {
 
     static OwnerSurvey of(
             Collection<NodeAddress> nodes,
             Function<NodeAddress, OwnerClient> clients,
             Duration timeout) {
 
-        var failures = new ConcurrentHashMap<NodeAddress, String>();
+        var failures = new ConcurrentHashMap<NodeAddress, LynseError>();
         // The timeout starts with each call, so a wait for a local thread is not the node's
         // failure.
         Map<NodeAddress, @Nullable OwnerState> states =
@@ -43,18 +44,22 @@ record OwnerSurvey(
     }
 
     private static @Nullable OwnerState query(
-            OwnerClient node, Map<NodeAddress, String> failures, Deadline deadline) {
+            OwnerClient node, Map<NodeAddress, LynseError> failures, Deadline deadline) {
         try {
             return node.describe(deadline);
         } catch (LynseException failure) {
-            failures.put(node.node(), failure.error().message());
+            failures.put(node.node(), failure.error());
             return null;
         }
     }
 
     String describePending(List<NodeAddress> pending) {
         return pending.stream()
-                .map(node -> failures.getOrDefault(node, node + " has not loaded the metadata yet"))
+                .map(
+                        node ->
+                                failures.get(node) instanceof LynseError failure
+                                        ? failure.message()
+                                        : node + " has not loaded the metadata yet")
                 .collect(Collectors.joining("; "));
     }
 

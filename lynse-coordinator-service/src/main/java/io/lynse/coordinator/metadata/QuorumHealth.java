@@ -4,6 +4,8 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
 
@@ -46,7 +48,20 @@ public record QuorumHealth(
             long position,
             long metaEpoch,
             @Nullable String error,
-            boolean lost) {
+            boolean lost,
+            ReasonCode errorCode) {
+
+        public Owner(
+                NodeAddress address,
+                @Nullable NodeId node,
+                RaftRole role,
+                long position,
+                long metaEpoch,
+                @Nullable String error,
+                boolean lost) {
+            this(address, node, role, position, metaEpoch, error, lost, ReasonCode.NONE);
+        }
+
         public boolean isHealthy() {
             return error == null;
         }
@@ -120,14 +135,16 @@ public record QuorumHealth(
             NodeAddress address, @Nullable NodeId node, OwnerSurvey survey, String clusterId) {
         OwnerState state = survey.states().get(address);
         if (state == null) {
+            LynseError failure = survey.failures().get(address);
             return new Owner(
                     address,
                     node,
                     RaftRole.NONE,
                     0,
                     0,
-                    survey.failures().getOrDefault(address, "not queried yet"),
-                    false);
+                    failure == null ? "not queried yet" : failure.message(),
+                    false,
+                    failure == null ? ReasonCode.NONE : failure.code());
         }
         NodeId owner = node == null ? state.node() : node;
         // The owner's data directory may have moved to another node's address.

@@ -10,6 +10,7 @@ import io.lynse.coordinator.shardclient.HostClient;
 import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
@@ -63,11 +64,13 @@ public final class HostMonitor implements AutoCloseable {
             long contactNanos,
             HostLiveness liveness,
             @Nullable HostStatus status,
-            String failure) {
+            String failure,
+            ReasonCode failureCode) {
 
-        HostContact failed(String reason) {
+        HostContact failed(String reason, ReasonCode code) {
             Duration silence = Duration.ofNanos(System.nanoTime() - contactNanos);
-            return new HostContact(nodeId, contactNanos, liveness.after(silence), status, reason);
+            return new HostContact(
+                    nodeId, contactNanos, liveness.after(silence), status, reason, code);
         }
     }
 
@@ -153,6 +156,11 @@ public final class HostMonitor implements AutoCloseable {
     /** Returns why the latest poll of a host failed, or an empty string if it did not fail. */
     public String failure(HostImage host) {
         return contact(host).map(HostContact::failure).orElse("");
+    }
+
+    /** Returns the reason code of the {@link #failure}. */
+    public ReasonCode failureCode(HostImage host) {
+        return contact(host).map(HostContact::failureCode).orElse(ReasonCode.NONE);
     }
 
     @Override
@@ -258,7 +266,13 @@ public final class HostMonitor implements AutoCloseable {
 
     private HostContact update(HostImage host, String clusterId, List<String> voters) {
         var first =
-                new HostContact(host.nodeId(), System.nanoTime(), HostLiveness.JOINING, null, "");
+                new HostContact(
+                        host.nodeId(),
+                        System.nanoTime(),
+                        HostLiveness.JOINING,
+                        null,
+                        "",
+                        ReasonCode.NONE);
         HostContact before = contact(host).orElse(first);
         HostContact after = poll(host, clusterId, voters, before);
         contacts.put(host.name(), after);
@@ -272,13 +286,19 @@ public final class HostMonitor implements AutoCloseable {
         try {
             status = requestStatus(shards.host(host.uri()), clusterId, voters);
         } catch (LynseException failure) {
-            return before.failed(failure.error().message());
+            return before.failed(failure.error().message(), failure.error().code());
         }
         if (!status.nodeId().equals(host.nodeId())) {
-            return before.failed("a node with another data directory responds at this address");
+            return before.failed(
+                    "a node with another data directory responds at this address", ReasonCode.NONE);
         }
         return new HostContact(
-                host.nodeId(), System.nanoTime(), livenessOf(status, clusterId), status, "");
+                host.nodeId(),
+                System.nanoTime(),
+                livenessOf(status, clusterId),
+                status,
+                "",
+                ReasonCode.NONE);
     }
 
     private HostStatus requestStatus(HostClient host, String clusterId, List<String> voters) {

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.recovery;
 
-import io.lynse.coordinator.shardclient.CallErrors;
 import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.coordinator.shardclient.TlsFailure;
+import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 
 import org.jspecify.annotations.Nullable;
@@ -40,13 +40,14 @@ sealed interface HostFinding {
     record Unusable(String reason) implements HostFinding {}
 
     /** A host that rejects the credentials is running, and may have the newest data. */
-    static HostFinding ofFailedCall(String failure) {
-        return failure.contains(CallErrors.KEY_REJECTED) || TlsFailure.isCertificateFailure(failure)
+    static HostFinding ofFailedCall(LynseError failure) {
+        return failure.code() == ReasonCode.KEY_REJECTED
+                        || failure.code() == ReasonCode.CERTIFICATE_REJECTED
                 ? new Unusable(
                         "is running, but cannot be surveyed ("
-                                + failure
+                                + failure.message()
                                 + "). Correct the keys or certificates, and run the command again")
-                : new Lost(failure);
+                : new Lost(failure.message());
     }
 
     /** Returns the finding as a predicate for the node's name. */

@@ -195,7 +195,7 @@ public final class SurvivorRecovery {
         try {
             status = clients.host(uri).describe(null, null, Deadline.after(CALL_TIMEOUT));
         } catch (LynseException failed) {
-            return HostFinding.ofFailedCall(failed.error().message());
+            return HostFinding.ofFailedCall(failed.error());
         }
         if (status.clusterId().isEmpty()) return new HostFinding.Empty();
         if (!status.clusterId().equals(clusterId))

@@ -131,7 +131,9 @@ final class NodeCaller implements AutoCloseable {
      */
     LynseError unavailable(ShardGroupId group, LynseError failure) {
         return new LynseError.Unavailable(
-                "shard group " + group + ": " + reason(group, failure), RETRY_AFTER);
+                "shard group " + group + ": " + reason(group, failure),
+                RETRY_AFTER,
+                failure.code());
     }
 
     String reason(ShardGroupId group, LynseError failure) {
@@ -145,9 +147,10 @@ final class NodeCaller implements AutoCloseable {
      */
     static LynseException withGroupName(ShardGroupId group, LynseException failed) {
         return switch (failed.error()) {
-            case LynseError.OutcomeUnknown(String reason) ->
+            case LynseError.OutcomeUnknown(String reason, _) ->
                     new LynseException(
-                            new LynseError.OutcomeUnknown("shard group " + group + ": " + reason),
+                            new LynseError.OutcomeUnknown(
+                                    "shard group " + group + ": " + reason, failed.error().code()),
                             failed);
             case LynseError.DeadlineExceeded(String reason) ->
                     new LynseException(

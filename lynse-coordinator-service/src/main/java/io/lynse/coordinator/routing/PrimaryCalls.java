@@ -268,7 +268,8 @@ final class PrimaryCalls {
             return new LynseError.OutcomeUnknown(
                     attempts.deadlineError(group.value()).message()
                             + ": "
-                            + caller.reason(group, failure));
+                            + caller.reason(group, failure),
+                    failure.code());
         }
         return failure instanceof LynseError.Overloaded
                 ? failure

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -65,6 +66,7 @@ final class WriteAdmission {
                                 + responsive
                                 + "; "
                                 + advice,
-                        RETRY_AFTER));
+                        RETRY_AFTER,
+                        ReasonCode.TOO_FEW_IN_SYNC_MEMBERS));
     }
 }

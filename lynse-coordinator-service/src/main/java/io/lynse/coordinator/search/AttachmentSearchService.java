@@ -111,7 +111,7 @@ public final class AttachmentSearchService {
      * missing collection: the read triggers a reconciliation and waits for it.
      */
     private static boolean isUndefinedField(LynseError error) {
-        return error instanceof LynseError.InvalidArgument(String key, _)
+        return error instanceof LynseError.InvalidArgument(String key, _, _)
                 && key.equals("vector_field");
     }
 

@@ -167,7 +167,7 @@ public final class ScoreService {
      */
     private static LynseException asMissingCollection(
             LynseException failed, CollectionImage collection) {
-        return failed.error() instanceof LynseError.InvalidArgument(String key, _)
+        return failed.error() instanceof LynseError.InvalidArgument(String key, _, _)
                         && key.equals("vector_field")
                 ? new LynseException(
                         new LynseError.NotFound("collection", collection.id().toString()), failed)

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.wire.FrameTooLargeException;
 
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,6 @@ import java.util.regex.Pattern;
  * sent leaves the outcome unknown.
  */
 public final class CallErrors {
-
-    /** The part of a message that identifies a rejected key. */
-    public static final String KEY_REJECTED = "rejects this coordinator's API key";
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
@@ -61,10 +59,15 @@ public final class CallErrors {
                     oversized.getAsLong(), ShardClients.INBOUND_BYTES_MAX);
         }
         String tlsFailure = TlsFailure.reasonOfCall(status);
-        if (tlsFailure != null) return unavailable(node + ": " + tlsFailure);
+        if (tlsFailure != null)
+            return new LynseError.Unavailable(
+                    node + ": " + tlsFailure, RETRY_AFTER, TlsFailure.codeOfCall(status));
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                    unavailable(node + " " + KEY_REJECTED + ": check --shard-api-key");
+                    new LynseError.Unavailable(
+                            node + " rejects this coordinator's API key: check --shard-api-key",
+                            RETRY_AFTER,
+                            ReasonCode.KEY_REJECTED);
             case UNIMPLEMENTED ->
                     unavailable(
                             node

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
 import io.grpc.Status;
+import io.lynse.error.ReasonCode;
 import io.lynse.tls.CertificateRejection;
 import io.netty.handler.ssl.NotSslRecordException;
 
@@ -30,9 +31,13 @@ public final class TlsFailure {
 
     private TlsFailure() {}
 
-    /** Returns whether a message of this class about a rejected certificate is part of the text. */
-    public static boolean isCertificateFailure(String text) {
-        return text.contains(VERIFICATION_FAILED) || text.contains(REJECTED);
+    /** Returns CERTIFICATE_REJECTED if either side rejected a certificate, and otherwise NONE. */
+    static ReasonCode codeOfCall(Status status) {
+        boolean rejected = CertificateRejection.causeOf(status) != null;
+        for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+            rejected |= cause instanceof CertificateException;
+        }
+        return rejected ? ReasonCode.CERTIFICATE_REJECTED : ReasonCode.NONE;
     }
 
     /** Like {@link #reason(Throwable)}, and also recognizes a rejection by the node. */

@@ -46,7 +46,8 @@ public final class WriteErrors {
                         + unknown.size()
                         + " unknown: "
                         + first.message();
-        return Optional.of(new LynseError.PartialWrite(reason, written, rejected, unknown));
+        return Optional.of(
+                new LynseError.PartialWrite(reason, written, rejected, unknown, first.code()));
     }
 
     private static List<RowId> idsOf(List<PartOutcome> outcomes, Status status, Ids ids) {

@@ -29,7 +29,10 @@ public final class WritePreparation {
             throw switch (failed.error()) {
                 case LynseError.OutcomeUnknown _, LynseError.DeadlineExceeded _ ->
                         new LynseException(
-                                new LynseError.Unavailable(failed.error().message(), RETRY_AFTER),
+                                new LynseError.Unavailable(
+                                        failed.error().message(),
+                                        RETRY_AFTER,
+                                        failed.error().code()),
                                 failed);
                 default -> failed;
             };

@@ -246,7 +246,7 @@ public final class WriteService {
      * valid and distinct, so that is the only possible error on the field {@code ids}.
      */
     private static boolean isIdCollision(PartOutcome outcome) {
-        return outcome.error() instanceof LynseError.InvalidArgument(String field, _)
+        return outcome.error() instanceof LynseError.InvalidArgument(String field, _, _)
                 && field.equals("ids");
     }
 

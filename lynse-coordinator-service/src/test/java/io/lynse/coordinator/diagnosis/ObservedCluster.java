@@ -9,6 +9,7 @@ import io.lynse.coordinator.placement.HostLiveness;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.Durability;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.UploadReport;
@@ -139,13 +140,18 @@ final class ObservedCluster {
         return new SeenHost(
                 node,
                 responds(node) ? HostLiveness.UP : HostLiveness.DOWN,
-                stateOf(node) == NodeState.HEALTHY ? "" : "failed");
+                stateOf(node) == NodeState.HEALTHY ? "" : "failed",
+                ReasonCode.NONE);
     }
 
     private SeenOwner owner(String node) {
         boolean quorum = owners.stream().filter(this::responds).count() > owners.size() / 2;
         return new SeenOwner(
-                node, responds(node), quorum && responds(node) ? null : "failed", false);
+                node,
+                responds(node),
+                quorum && responds(node) ? null : "failed",
+                false,
+                ReasonCode.NONE);
     }
 
     private SeenGroup group(String id) {

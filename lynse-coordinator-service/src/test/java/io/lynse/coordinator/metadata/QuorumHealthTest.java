@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.error.LynseError;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -183,11 +185,14 @@ class QuorumHealthTest {
 
     private static QuorumHealth health(List<NodeAddress> known, Response... responses) {
         Map<NodeAddress, @Nullable OwnerState> states = new LinkedHashMap<>();
-        Map<NodeAddress, String> failures = new LinkedHashMap<>();
+        Map<NodeAddress, LynseError> failures = new LinkedHashMap<>();
         for (Response each : responses) {
             states.put(each.node(), each.state());
             if (each.state() == null) {
-                failures.put(each.node(), each.node().host() + " cannot be reached");
+                failures.put(
+                        each.node(),
+                        new LynseError.Unavailable(
+                                each.node().host() + " cannot be reached", Duration.ZERO));
             }
         }
         return QuorumHealth.of(new OwnerSurvey(states, failures), known, NODES, "one", null);

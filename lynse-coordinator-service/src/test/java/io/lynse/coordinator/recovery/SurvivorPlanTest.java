@@ -2,8 +2,9 @@ package io.lynse.coordinator.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.coordinator.shardclient.CallErrors;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -191,12 +193,24 @@ class SurvivorPlanTest {
         assertThat(
                         plan(
                                         IMAGE,
-                                        HostFinding.ofFailedCall("a " + CallErrors.KEY_REJECTED),
+                                        HostFinding.ofFailedCall(
+                                                new LynseError.Unavailable(
+                                                        "a",
+                                                        Duration.ZERO,
+                                                        ReasonCode.KEY_REJECTED)),
                                         LOST,
                                         c)
                                 .refusals())
                 .hasSize(1);
-        assertThat(plan(IMAGE, HostFinding.ofFailedCall("a cannot be reached"), LOST, c).refusals())
+        assertThat(
+                        plan(
+                                        IMAGE,
+                                        HostFinding.ofFailedCall(
+                                                new LynseError.Unavailable(
+                                                        "a cannot be reached", Duration.ZERO)),
+                                        LOST,
+                                        c)
+                                .refusals())
                 .isEmpty();
     }
 

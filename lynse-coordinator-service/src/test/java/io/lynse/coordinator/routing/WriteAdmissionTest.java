@@ -14,6 +14,7 @@ import io.lynse.coordinator.shardclient.HostedClusters;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
@@ -122,6 +123,7 @@ class WriteAdmissionTest {
                         });
 
         assertThat(error).isInstanceOf(LynseError.OutcomeUnknown.class);
+        assertThat(error.code()).isEqualTo(ReasonCode.TOO_FEW_IN_SYNC_MEMBERS);
         assertThat(attempts).hasValue(1);
     }
 

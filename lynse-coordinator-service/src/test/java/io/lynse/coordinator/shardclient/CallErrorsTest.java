@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.lynse.coordinator.shardclient.CallErrors.Kind;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
+import io.lynse.tls.CertificateRejection;
 import io.lynse.wire.FrameTooLargeException;
 
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.util.List;
 
 class CallErrorsTest {
@@ -153,5 +156,22 @@ class CallErrorsTest {
 
     private static Throwable unavailable(Throwable cause) {
         return Status.UNAVAILABLE.withCause(cause).asRuntimeException();
+    }
+
+    @Test
+    void rejectedCredentialsHaveAReasonCode() {
+        assertThat(codeOf(Status.UNAUTHENTICATED)).isEqualTo(ReasonCode.KEY_REJECTED);
+        assertThat(codeOf(CertificateRejection.status("expired")))
+                .isEqualTo(ReasonCode.CERTIFICATE_REJECTED);
+        assertThat(
+                        codeOf(
+                                Status.UNAVAILABLE.withCause(
+                                        new IOException(new CertificateException("expired")))))
+                .isEqualTo(ReasonCode.CERTIFICATE_REJECTED);
+        assertThat(codeOf(Status.UNAVAILABLE)).isEqualTo(ReasonCode.NONE);
+    }
+
+    private static ReasonCode codeOf(Status status) {
+        return CallErrors.classify(NODE, CallErrors.Kind.READ, status.asRuntimeException()).code();
     }
 }

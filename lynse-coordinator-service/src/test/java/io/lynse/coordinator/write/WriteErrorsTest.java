@@ -7,9 +7,11 @@ import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.error.LynseError;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -105,6 +107,13 @@ class WriteErrorsTest {
     @FieldSource("TABLE")
     void combinesOutcomes(String when, List<PartOutcome> outcomes, Optional<LynseError> expected) {
         assertThat(WriteErrors.of(outcomes, IDS)).isEqualTo(expected);
+    }
+
+    @Test
+    void aPartialWriteKeepsTheReasonCode() {
+        assertThat(WriteErrors.of(outcomes(null, CostlyFilter.refusal().error(), null), IDS))
+                .get()
+                .matches(CostlyFilter::isRefusal);
     }
 
     private static List<PartOutcome> outcomes(

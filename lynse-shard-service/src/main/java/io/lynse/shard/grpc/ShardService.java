@@ -815,7 +815,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();
                 // A collection with corrupt files is still in the catalog, so it must be listed.
-                case LynseError.Unavailable(String reason, _) ->
+                case LynseError.Unavailable(String reason, _, _) ->
                         Optional.of(
                                 Wire.state(info).toBuilder()
                                         .setIndexState(reason)

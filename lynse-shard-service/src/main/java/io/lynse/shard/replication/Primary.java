@@ -1,6 +1,7 @@
 package io.lynse.shard.replication;
 
 import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -406,7 +407,8 @@ final class Primary {
                             + inSyncSet().members().size()
                             + " active members, min_active_members is "
                             + inSyncTracker.minActiveMembers(),
-                    RETRY_AFTER);
+                    RETRY_AFTER,
+                    ReasonCode.TOO_FEW_IN_SYNC_MEMBERS);
         }
         MemberImage unavailable = inSyncTracker.canShrink() ? null : findUnavailableMember(now);
         if (unavailable != null) {
@@ -417,7 +419,8 @@ final class Primary {
                             + unavailable
                             + " and cannot continue without it: min_active_members is "
                             + inSyncTracker.minActiveMembers(),
-                    RETRY_AFTER);
+                    RETRY_AFTER,
+                    ReasonCode.TOO_FEW_IN_SYNC_MEMBERS);
         }
         if (log.last().value() - committed.value() >= settings.pendingWritesMax()) {
             return new LynseError.Overloaded(

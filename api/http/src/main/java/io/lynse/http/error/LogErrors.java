@@ -1,8 +1,8 @@
 package io.lynse.http.error;
 
-import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.PlainTextRejection;
@@ -39,7 +39,7 @@ public final class LogErrors {
      *
      * @param suggestion what the user can change, or null
      * @param retryAfter the value of {@code Retry-After}, which is sent with 429 and 503, or null
-     *     if no retry can succeed
+     *     if a retry is unsafe or cannot succeed
      */
     public record LogError(
             int status,
@@ -146,7 +146,12 @@ public final class LogErrors {
                 failure.code().name(),
                 String.valueOf(failure.getMessage()),
                 failure.suggestion(),
-                Duration.ofSeconds(1));
+                retryAfter(failure.reasonCode(), Duration.ofSeconds(1)));
+    }
+
+    /** Some HTTP clients repeat a request automatically if its response has {@code Retry-After}. */
+    private static @Nullable Duration retryAfter(ReasonCode code, Duration delay) {
+        return code == ReasonCode.INCOMPLETE_DELETION ? null : delay;
     }
 
     /**
@@ -170,19 +175,26 @@ public final class LogErrors {
                     new LogError(503, "BACKPRESSURE", message, null, overloaded.retryAfter());
             case LynseError.Unavailable unavailable ->
                     new LogError(
-                            503, "NOT_ENOUGH_REPLICAS", message, null, unavailable.retryAfter());
+                            503,
+                            "NOT_ENOUGH_REPLICAS",
+                            message,
+                            null,
+                            retryAfter(error.code(), unavailable.retryAfter()));
             case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Sealed _ ->
                     new LogError(503, "NOT_ENOUGH_REPLICAS", message);
             case LynseError.DeadlineExceeded _ -> new LogError(504, "QUERY_TIMEOUT", message);
-            case LynseError.OutcomeUnknown _ when LogBackend.isShortOfReplicas(error) ->
+            case LynseError.OutcomeUnknown _
+                    when error.code() == ReasonCode.TOO_FEW_IN_SYNC_MEMBERS ->
                     new LogError(503, "NOT_ENOUGH_REPLICAS", message);
             case LynseError.OutcomeUnknown _, LynseError.PartialWrite _ ->
                     new LogError(
                             504,
                             "OUTCOME_UNKNOWN",
                             message,
-                            "Some events may be stored. A retry with the same Idempotency-Key, or"
-                                + " an identical retry to the same node, stores only the others.",
+                            "The request may have taken effect. Retry an ingest request with the"
+                                + " same Idempotency-Key, or unchanged to the same node within 15"
+                                + " minutes. Check the result of any other request before you"
+                                + " repeat it.",
                             Duration.ofSeconds(1));
             case LynseError.Internal _ -> new LogError(500, "INTERNAL_ERROR", message);
         };

@@ -367,7 +367,7 @@ final class CollectionController {
                                 info.dimension()));
             } catch (LynseException failed) {
                 // A collection with corrupt files must not prevent the others from being listed.
-                if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) {
+                if (!(failed.error() instanceof LynseError.Unavailable(String reason, _, _))) {
                     throw failed;
                 }
                 detail.put("unavailable", reason);

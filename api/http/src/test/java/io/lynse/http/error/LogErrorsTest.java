@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.error.LynseError;
+import io.lynse.error.ReasonCode;
 import io.lynse.http.error.LogErrors.LogError;
+import io.lynse.query.api.QueryException;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -28,6 +31,15 @@ class LogErrorsTest {
                             503,
                             "NOT_ENOUGH_REPLICAS"),
                     arguments(new LynseError.DeadlineExceeded("slow"), 504, "QUERY_TIMEOUT"),
+                    arguments(
+                            new LynseError.OutcomeUnknown(
+                                    "reworded", ReasonCode.TOO_FEW_IN_SYNC_MEMBERS),
+                            503,
+                            "NOT_ENOUGH_REPLICAS"),
+                    arguments(
+                            new LynseError.OutcomeUnknown("stream min_active_members"),
+                            504,
+                            "OUTCOME_UNKNOWN"),
                     arguments(new LynseError.OutcomeUnknown("lost"), 504, "OUTCOME_UNKNOWN"));
 
     @ParameterizedTest
@@ -36,5 +48,21 @@ class LogErrorsTest {
         assertThat(LogErrors.of(error))
                 .extracting(LogError::status, LogError::code, LogError::message)
                 .containsExactly(status, code, error.message());
+    }
+
+    @Test
+    void anIncompleteDeletionHasNoRetryAfter() {
+        ReasonCode code = ReasonCode.INCOMPLETE_DELETION;
+        assertThat(LogErrors.of(new LynseError.Unavailable("x", Duration.ZERO, code)).retryAfter())
+                .isNull();
+        assertThat(
+                        LogErrors.of(
+                                        new QueryException(
+                                                QueryException.Code.SHARDS_UNAVAILABLE,
+                                                "x",
+                                                null,
+                                                code))
+                                .retryAfter())
+                .isNull();
     }
 }

@@ -58,7 +58,7 @@ public final class CollectionChanges {
         try {
             create(name, definition, call);
         } catch (LynseException failed) {
-            if (!(failed.error() instanceof LynseError.InvalidArgument(String field, _))
+            if (!(failed.error() instanceof LynseError.InvalidArgument(String field, _, _))
                     || !field.equals("shards")) throw failed;
             // Qdrant allows more shards than nodes. Such a collection gets the default width.
             create(name, Definitions.of(request, 0), call);

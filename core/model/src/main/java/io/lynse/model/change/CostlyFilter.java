@@ -2,6 +2,7 @@ package io.lynse.model.change;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.model.Ids;
 
 import java.util.function.ToLongFunction;
@@ -14,18 +15,15 @@ import java.util.stream.IntStream;
  */
 public final class CostlyFilter {
 
-    private static final String REASON =
-            "the filter of this write takes too long to evaluate on its rows";
-
     private CostlyFilter() {}
 
     public static LynseException refusal() {
         return new LynseException(
-                LynseError.invalid(
+                new LynseError.InvalidArgument(
                         "where",
-                        "Invalid argument: "
-                                + REASON
-                                + "; simplify the filter, or send fewer ids per request"));
+                        "Invalid argument: the filter of this write takes too long to evaluate on"
+                                + " its rows; simplify the filter, or send fewer ids per request",
+                        ReasonCode.COSTLY_FILTER));
     }
 
     /** Returns whether an error is the {@link #refusal} of all or some shard groups. */
@@ -34,7 +32,7 @@ public final class CostlyFilter {
                 error instanceof LynseError.InvalidArgument
                         || (error instanceof LynseError.PartialWrite partial
                                 && partial.unknown().isEmpty());
-        return refused && error.message().contains(REASON);
+        return refused && error.code() == ReasonCode.COSTLY_FILTER;
     }
 
     /**
@@ -56,7 +54,8 @@ public final class CostlyFilter {
             throw new LynseException(
                     new LynseError.OutcomeUnknown(
                             "The write stopped after a part of its rows. Cause: "
-                                    + failed.error().message()),
+                                    + failed.error().message(),
+                            failed.error().code()),
                     failed);
         }
     }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+import io.lynse.wire.ErrorWire;
 
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,30 @@ class CostlyFilterTest {
     void aRefusedRowPromisesNoWriteOnlyIfThereWasNone() {
         assertFailsWith(RowId.of(0), LynseError.InvalidArgument.class);
         assertFailsWith(RowId.of(3), LynseError.OutcomeUnknown.class);
+    }
+
+    @Test
+    void theCodeIdentifiesARefusal() {
+        String quote = "invalid value: " + CostlyFilter.refusal().getMessage();
+        assertThat(
+                        CostlyFilter.isRefusal(
+                                ErrorWire.error(
+                                        ErrorWire.detail(LynseError.invalid("where", quote)))))
+                .isFalse();
+        assertThat(
+                        CostlyFilter.isRefusal(
+                                new LynseError.InvalidArgument(
+                                        "where", "reworded", ReasonCode.COSTLY_FILTER)))
+                .isTrue();
+    }
+
+    @Test
+    void recognizesTheRefusalOfAnOlderShard() {
+        var sent =
+                ErrorWire.detail(CostlyFilter.refusal().error()).toBuilder()
+                        .clearReasonCode()
+                        .build();
+        assertThat(CostlyFilter.isRefusal(ErrorWire.error(sent))).isTrue();
     }
 
     private static void assertFailsWith(RowId costly, Class<? extends LynseError> error) {

@@ -152,8 +152,8 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
 
     private static LynseError truncate(LynseError error) {
         return switch (error) {
-            case LynseError.InvalidArgument(String field, String reason) ->
-                    new LynseError.InvalidArgument(field, truncate(reason));
+            case LynseError.InvalidArgument(String field, String reason, _) ->
+                    new LynseError.InvalidArgument(field, truncate(reason), error.code());
             case LynseError.Conflict(String reason) -> new LynseError.Conflict(truncate(reason));
             case LynseError.NotFound(String kind, String name) ->
                     new LynseError.NotFound(kind, truncate(name));

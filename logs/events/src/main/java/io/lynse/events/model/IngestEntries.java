@@ -111,7 +111,8 @@ public final class IngestEntries {
                             withIds ? part.idKind().entryType() : EntryType.APPEND_EVENTS,
                             entry(part, from, to, withIds));
         } catch (LynseException failed) {
-            if (!(failed.error() instanceof LynseError.InvalidArgument(String field, String reason)
+            if (!(failed.error()
+                            instanceof LynseError.InvalidArgument(String field, String reason, _)
                     && field.equals(STREAM_LIMIT_FIELD))) throw failed;
             if (to - from == 1) {
                 report.record(part, from, new IngestReport.Refused(reason));

@@ -94,7 +94,7 @@ public final class IngestReport {
                                 inDoubt.isPresent() ? ", and more may have been" : "");
         return switch (cause) {
             // A retry would fail again, so the error must remain a client error.
-            case LynseError.InvalidArgument(String field, String reason) ->
+            case LynseError.InvalidArgument(String field, String reason, _) ->
                     LynseError.invalid(field, progress + ": " + reason);
             case LynseError.Conflict _, LynseError.KeyReused _ ->
                     new LynseError.Conflict(progress + ": " + cause.message());
@@ -107,7 +107,8 @@ public final class IngestReport {
                                             ingest.hasClientKey()
                                                     ? "Retry with the same Idempotency-Key"
                                                     : "Send the same request to the same node"
-                                                            + " again"));
+                                                            + " within 15 minutes"),
+                            cause.code());
         };
     }
 

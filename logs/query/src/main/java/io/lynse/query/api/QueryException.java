@@ -1,5 +1,7 @@
 package io.lynse.query.api;
 
+import io.lynse.error.ReasonCode;
+
 import org.jspecify.annotations.Nullable;
 
 /** A query was rejected or has exceeded a limit. */
@@ -17,10 +19,17 @@ public final class QueryException extends RuntimeException {
     }
 
     private final Code code;
+    private final ReasonCode reasonCode;
     private final @Nullable String suggestion;
 
     public QueryException(Code code, String message, @Nullable String suggestion) {
+        this(code, message, suggestion, ReasonCode.NONE);
+    }
+
+    public QueryException(
+            Code code, String message, @Nullable String suggestion, ReasonCode reasonCode) {
         super(message);
+        this.reasonCode = reasonCode;
         this.code = code;
         this.suggestion = suggestion;
     }
@@ -41,5 +50,10 @@ public final class QueryException extends RuntimeException {
     /** Returns what the user can change, or null. */
     public @Nullable String suggestion() {
         return suggestion;
+    }
+
+    /** Returns the specific cause, which is not sent to clients. */
+    public ReasonCode reasonCode() {
+        return reasonCode;
     }
 }

@@ -152,7 +152,8 @@ final class ShardCalls {
                     new QueryException(
                             QueryException.Code.SHARDS_UNAVAILABLE,
                             "Shard " + shard.name() + " cannot be read: " + failure.getMessage(),
-                            "Retry later, or set allow_partial to query the other shards.");
+                            "Retry later, or set allow_partial to query the other shards.",
+                            failure.error().code());
         };
     }
 }

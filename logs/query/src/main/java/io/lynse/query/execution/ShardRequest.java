@@ -2,6 +2,7 @@ package io.lynse.query.execution;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.codec.ValueInput;
@@ -312,6 +313,7 @@ sealed interface ShardRequest {
                                 + ", and this node supports "
                                 + PROTOCOL_VERSION
                                 + "; upgrade all nodes to the same version",
-                        Duration.ofSeconds(1)));
+                        Duration.ofSeconds(1),
+                        ReasonCode.UNSUPPORTED_QUERY_PROTOCOL));
     }
 }

@@ -96,7 +96,7 @@ final class ClientWrite {
         PartOutcome.Status status =
                 switch (failure) {
                     case null -> PartOutcome.Status.WRITTEN;
-                    case LynseError.PartialWrite(_, var written, var refused, _) ->
+                    case LynseError.PartialWrite(_, var written, var refused, _, _) ->
                             written.contains(id)
                                     ? PartOutcome.Status.WRITTEN
                                     : refused.contains(id)
