@@ -122,7 +122,8 @@ public final class QueryGate {
             throw new HttpRejection(
                     cancelled.status(),
                     cancelled.code(),
-                    cancelled.reason() + " " + failure.getMessage());
+                    cancelled.reason() + " " + failure.getMessage(),
+                    /* retryAfter= */ null);
         }
     }
 

@@ -4,6 +4,7 @@ import io.lynse.backend.FilterOperations;
 import io.lynse.backend.LongFilterWrite;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
@@ -57,15 +58,21 @@ final class FilteredDelete {
                 forEachPage(name, where, memory, deadline, delete);
             }
             return deleted.get();
-        } catch (LynseException failed) {
+        } catch (LynseException | HttpRejection failed) {
             // Most errors promise that nothing was written.
-            if (deleted.get() == 0) throw failed;
+            // The ids of a PartialWrite cover only one page, so repeating them would leave rows.
+            boolean partial =
+                    failed instanceof LynseException known
+                            && known.error() instanceof LynseError.PartialWrite;
+            if (deleted.get() == 0 && !partial) throw failed;
             throw new LynseException(
                     new LynseError.OutcomeUnknown(
                             "The delete stopped after at least "
                                     + deleted
-                                    + " rows. Send the request again to delete the rest. Cause: "
-                                    + failed.error().message()));
+                                    + " rows. Send the request again to delete all rows that match"
+                                    + " by then. Cause: "
+                                    + failed.getMessage()),
+                    failed);
         }
     }
 

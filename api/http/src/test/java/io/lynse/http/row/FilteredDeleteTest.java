@@ -2,11 +2,13 @@ package io.lynse.http.row;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.backend.FilterOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.InMemoryDatabases;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
@@ -16,6 +18,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
 import io.lynse.model.WriteKind;
@@ -29,6 +32,9 @@ import io.lynse.model.page.WholeRowRequest;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,8 +78,26 @@ class FilteredDeleteTest {
         assertThat(databases.stats(NAME, false, ReadContext.defaults(), deadline).live()).isZero();
     }
 
-    @Test
-    void doesNotClaimThatNothingWasWrittenIfALaterPageFails() {
+    static List<Arguments> failures() {
+        return List.of(
+                arguments(
+                        1,
+                        new LynseException(
+                                new LynseError.Unavailable("no primary", Duration.ZERO))),
+                arguments(1, new HttpRejection(429, "overloaded", "full")),
+                arguments(
+                        0,
+                        new LynseException(
+                                new LynseError.PartialWrite(
+                                        "x",
+                                        List.of(RowId.of(0)),
+                                        List.of(RowId.of(1)),
+                                        List.of()))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void aDeleteThatStopsMidwayHasAnUnknownOutcome(int page, RuntimeException failure) {
         var failing =
                 new FilterOperations() {
                     @Override
@@ -83,10 +107,7 @@ class FilteredDeleteTest {
                             RequestMemory pageMemory,
                             ReadContext reading,
                             Deadline until) {
-                        if (request.after() != null)
-                            throw new LynseException(
-                                    new LynseError.Unavailable(
-                                            "no primary", Duration.ofSeconds(1)));
+                        if (request.after() != null) throw failure;
                         return databases.readPage(name, request, pageMemory, reading, until);
                     }
 
@@ -113,6 +134,7 @@ class FilteredDeleteTest {
                     @Override
                     public long deleteMatching(
                             CollectionName name, Ids ids, Condition where, Deadline until) {
+                        if (page == 0) throw failure;
                         return databases.deleteMatching(name, ids, where, until);
                     }
                 };

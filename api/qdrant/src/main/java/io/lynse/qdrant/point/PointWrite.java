@@ -21,6 +21,11 @@ sealed interface PointWrite {
         return List.of();
     }
 
+    /** Returns the number of operations of the request that this write performs. */
+    default int operations() {
+        return 1;
+    }
+
     record Upsert(RowChange.Replace rows) implements PointWrite {
         @Override
         public @Nullable Condition where() {
@@ -64,7 +69,7 @@ sealed interface PointWrite {
     record DeleteMatching(@Nullable Condition where) implements PointWrite {}
 
     /** Several writes by id, as {@link WriteMerger} has combined them. */
-    record Merged(RowChange.Sequence steps) implements PointWrite {
+    record Merged(RowChange.Sequence steps, int operations) implements PointWrite {
         @Override
         public @Nullable Condition where() {
             return null;

@@ -2,6 +2,8 @@ package io.lynse.qdrant.point;
 
 import io.lynse.backend.Backend;
 import io.lynse.embeddings.TextVectors;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.routetable.Access;
@@ -23,9 +25,12 @@ import io.qdrant.client.grpc.Points.UpdateBatchResponse;
 import io.qdrant.client.grpc.Points.UpdatePointVectors;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -140,17 +145,34 @@ public final class PointWrites {
 
     private void writeAll(
             String collection, Call call, Function<WritePlanner, List<PointWrite>> writes) {
+        var unrepeatable = new AtomicReference<@Nullable Schema>();
         boolean _ =
                 schemas.with(
                         collection,
                         call,
                         schema -> {
-                            run(
-                                    writes.apply(new WritePlanner(schema, limits, call.memory())),
-                                    schema,
-                                    call);
+                            // If the collection was replaced, this function is called again even
+                            // after a success.
+                            Schema used = unrepeatable.get();
+                            if (used != null) {
+                                requireSameSchema(used, schema);
+                                return true;
+                            }
+                            List<PointWrite> planned =
+                                    writes.apply(new WritePlanner(schema, limits, call.memory()));
+                            run(planned, schema, call);
+                            if (!RetryAdvice.isIdempotent(planned)) unrepeatable.set(schema);
                             return true;
                         });
+    }
+
+    private static void requireSameSchema(Schema used, Schema current) {
+        if (used.equals(current)) return;
+        throw new LynseException(
+                new LynseError.OutcomeUnknown(
+                        "All operations completed, but the collection was replaced by one with"
+                            + " other settings at the same time. Do not repeat the batch before you"
+                            + " have read its points."));
     }
 
     private void run(List<PointWrite> planned, Schema schema, Call call) {

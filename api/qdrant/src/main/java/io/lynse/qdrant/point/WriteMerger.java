@@ -111,11 +111,8 @@ final class WriteMerger {
             merged.add(
                     new PointWrite.Merged(
                             new RowChange.Sequence(
-                                    Ids.of(steps.ids),
-                                    steps.steps,
-                                    steps.vectors,
-                                    dimension,
-                                    null)));
+                                    Ids.of(steps.ids), steps.steps, steps.vectors, dimension, null),
+                            pending.size()));
         } else {
             merged.addAll(pending);
         }

@@ -4,6 +4,7 @@ import io.lynse.backend.Backend;
 import io.lynse.backend.LongFilterWrite;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -42,7 +43,7 @@ final class WriteRunner {
     private final Backend backend;
     private final CollectionName name;
     private final Call call;
-    private boolean wrote;
+    private int confirmedWrites;
 
     WriteRunner(Backend backend, CollectionName name, Call call) {
         this.backend = backend;
@@ -62,18 +63,42 @@ final class WriteRunner {
                         : planned;
         if (writes.size() > 1) validate(writes);
         requirePresent(requiredIds(planned));
-        try {
-            writes.forEach(this::run);
-        } catch (LynseException failed) {
-            // Most errors promise that nothing was written.
-            if (!wrote && !(failed.error() instanceof LynseError.PartialWrite)) throw failed;
-            throw new LynseException(
-                    new LynseError.OutcomeUnknown(
-                            "The request stopped after a part of it was written. Send it again to"
-                                    + " write the rest. Cause: "
-                                    + failed.error().message()),
-                    failed);
+        int completed = 0;
+        for (PointWrite write : writes) {
+            int writesBefore = confirmedWrites;
+            try {
+                run(write);
+            } catch (LynseException | HttpRejection failed) {
+                boolean started = confirmedWrites > writesBefore || mayHaveWritten(failed);
+                // Most errors promise that nothing was written.
+                if (!started && confirmedWrites == 0) throw failed;
+                String advice =
+                        RetryAdvice.of(planned, completed, started ? write.operations() : 0);
+                throw new LynseException(withAdvice(failed, advice), failed);
+            }
+            completed += write.operations();
         }
+    }
+
+    private static boolean mayHaveWritten(RuntimeException failed) {
+        return failed instanceof LynseException known
+                && switch (known.error()) {
+                    case LynseError.OutcomeUnknown _,
+                            LynseError.PartialWrite _,
+                            LynseError.Internal _ ->
+                            true;
+                    default -> false;
+                };
+    }
+
+    /** The advice comes last, because the cause can have advice that applies only to one write. */
+    private LynseError withAdvice(RuntimeException failed, String advice) {
+        String message = "The request stopped (" + failed.getMessage() + "). " + advice;
+        return confirmedWrites == 0
+                        && failed instanceof LynseException known
+                        && known.error() instanceof LynseError.Internal
+                ? new LynseError.Internal(message)
+                : new LynseError.OutcomeUnknown(message);
     }
 
     /** The backend checks each change only when it runs, after the earlier ones are written. */
@@ -95,7 +120,7 @@ final class WriteRunner {
                     switch (write) {
                         case PointWrite.Upsert(RowChange.Replace rows) -> rows;
                         case PointWrite.Update(RowChange.Patch patch) -> patch;
-                        case PointWrite.Merged(RowChange.Sequence steps) -> steps;
+                        case PointWrite.Merged(RowChange.Sequence steps, _) -> steps;
                         case PointWrite.UpdateMatching _,
                                 PointWrite.Delete _,
                                 PointWrite.DeleteMatching _ ->
@@ -161,7 +186,7 @@ final class WriteRunner {
             case PointWrite.Upsert(RowChange.Replace rows) -> change(rows, call.memory());
             // A point that was deleted after the check is skipped, as if the delete had come later.
             case PointWrite.Update(RowChange.Patch patch) -> change(patch, call.memory());
-            case PointWrite.Merged(RowChange.Sequence steps) -> change(steps, call.memory());
+            case PointWrite.Merged(RowChange.Sequence steps, _) -> change(steps, call.memory());
             case PointWrite.UpdateMatching(Condition where, var fields, var vectors)
                     when where != null && LongFilterWrite.accepts(where) ->
                     new LongFilterWrite(backend.filters(), name, where, call.deadline())
@@ -200,7 +225,7 @@ final class WriteRunner {
     private long change(RowChange change, RequestMemory memory) {
         if (change.ids().size() == 0) return 0;
         long changed = backend.writes().change(name, change, null, memory, call.deadline());
-        wrote = true;
+        confirmedWrites++;
         return changed;
     }
 
@@ -213,7 +238,7 @@ final class WriteRunner {
         } else {
             matched = backend.filters().deleteMatching(name, ids, where, call.deadline());
         }
-        wrote = true;
+        confirmedWrites++;
         return matched;
     }
 

@@ -68,7 +68,7 @@ class WriteMergerTest {
             return WriteMerger.merge(writes, 1, memory).stream()
                     .map(
                             write ->
-                                    write instanceof PointWrite.Merged(var steps)
+                                    write instanceof PointWrite.Merged(var steps, _)
                                             ? steps.ids().size()
                                             : 0)
                     .toList();

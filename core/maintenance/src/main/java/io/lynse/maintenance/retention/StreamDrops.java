@@ -2,6 +2,7 @@ package io.lynse.maintenance.retention;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.maintenance.retention.ExpiryPreview.ExpiringEvents;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
@@ -88,12 +89,13 @@ public final class StreamDrops {
         if (failures.isEmpty()) return;
         throw new LynseException(
                 new LynseError.Unavailable(
-                        "the index %s was dropped in %d of %d shard groups; repeat the request when these groups are available: %s"
+                        "the index %s was dropped in %d of %d shard groups; repeat the request when these groups are available: %s. That also deletes the events that arrive until then"
                                 .formatted(
                                         stream,
                                         drops.size() - failures.size(),
                                         drops.size(),
                                         String.join(", ", failures)),
-                        RETRY_AFTER));
+                        RETRY_AFTER,
+                        ReasonCode.INCOMPLETE_DELETION));
     }
 }

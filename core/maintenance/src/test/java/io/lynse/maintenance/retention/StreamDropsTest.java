@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
 
@@ -58,7 +59,8 @@ class StreamDropsTest {
         assertThatExceptionOfType(LynseException.class)
                 .isThrownBy(() -> drops.drop("app", deadline))
                 .withMessageContaining("g0")
-                .withMessageNotContaining("g1");
+                .withMessageNotContaining("g1")
+                .matches(failed -> failed.error().code() == ReasonCode.INCOMPLETE_DELETION);
         assertThat(groups.dropped).containsExactly("g1");
 
         groups.down = "";

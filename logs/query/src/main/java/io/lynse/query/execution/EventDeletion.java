@@ -3,6 +3,7 @@ package io.lynse.query.execution;
 import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.DeletionEntry;
 import io.lynse.query.api.DeletionOutcome;
@@ -157,6 +158,11 @@ final class EventDeletion {
                 code,
                 "%s, and these shards did not finish: %s. %s"
                         .formatted(state, String.join(", ", failures.keySet()), first.getMessage()),
-                "Run the same query again. It finds only the remaining events.");
+                target == null
+                        ? "Run the same query again."
+                        : "Check the query with dry_run before you run it again. New events, a"
+                                + " relative time range or a subsearch can make it select other"
+                                + " events.",
+                target == null ? ReasonCode.NONE : ReasonCode.INCOMPLETE_DELETION);
     }
 }
