@@ -22,7 +22,7 @@ final class RetryAdvice {
             return "A part of it may be written. Send it again to write the rest.";
         int next = completed + uncertain;
         String state =
-                "Operations, counted from 0: completed: %s; possibly written in part: %s; not started: %s. "
+                "Operations are numbered from 0. Completed: %s; possibly written in part: %s; not started: %s. "
                         .formatted(
                                 range(0, completed),
                                 range(completed, next),
@@ -36,7 +36,7 @@ final class RetryAdvice {
         }
         return state
                 + "Do not repeat the whole batch. Each point has all or none of its changes from"
-                + " operations "
+                + " "
                 + range(completed, next)
                 + ". Read these points, and repeat these operations only for the unchanged points."
                 + (next < operations.size()
@@ -59,6 +59,8 @@ final class RetryAdvice {
 
     private static String range(int from, int toExclusive) {
         if (from == toExclusive) return "none";
-        return from + 1 == toExclusive ? String.valueOf(from) : from + " to " + (toExclusive - 1);
+        return from + 1 == toExclusive
+                ? "operation " + from
+                : "operations " + from + " to " + (toExclusive - 1);
     }
 }

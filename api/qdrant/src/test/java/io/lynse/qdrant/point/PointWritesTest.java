@@ -60,7 +60,10 @@ class PointWritesTest {
         failingWrite = 1;
         assertThatThrownBy(() -> run(BY_ID + BY_ID + BY_FILTER + BY_ID))
                 .hasMessageContainingAll(
-                        "completed: 0 to 1;", "in part: 2;", "not started: 3.", "from 2 on");
+                        "Completed: operations 0 to 1;",
+                        "in part: operation 2;",
+                        "not started: operation 3.",
+                        "from 2 on");
     }
 
     @Test
@@ -68,7 +71,7 @@ class PointWritesTest {
         failingWrite = 1;
         failure = new HttpRejection(429, "overloaded", "full");
         assertThatThrownBy(() -> run(BY_FILTER + BY_ID))
-                .hasMessageContainingAll("completed: 0;", "in part: none;", "from 1 on")
+                .hasMessageContainingAll("Completed: operation 0;", "in part: none;", "from 1 on")
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed ->
@@ -87,7 +90,8 @@ class PointWritesTest {
     void mergedOperationsThatDependOnEachOtherMustBeCheckedFirst() {
         failingWrite = 0;
         assertThatThrownBy(() -> run(UPDATE + BY_ID + BY_FILTER))
-                .hasMessageContainingAll("in part: 0 to 1;", "Read these points", "from 2 on");
+                .hasMessageContainingAll(
+                        "in part: operations 0 to 1;", "Read these points", "from 2 on");
     }
 
     @Test
