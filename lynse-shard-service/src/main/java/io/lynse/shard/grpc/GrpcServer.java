@@ -16,6 +16,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.config.settings.GrpcSettings;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemorySource;
+import io.lynse.net.ConnectionLimits;
 import io.lynse.net.FlowControl;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.shard.membership.NodeMembership;
@@ -142,9 +143,9 @@ public final class GrpcServer {
     /** Returns a builder with the transport settings of every node, and without services. */
     static NettyServerBuilder listener(
             InetSocketAddress address, Credentials credentials, Executor calls, Executor control) {
-        return credentials
-                .tls()
-                .server(tls -> NettyServerBuilder.forAddress(address, tls))
+        NettyServerBuilder server =
+                credentials.tls().server(tls -> NettyServerBuilder.forAddress(address, tls));
+        return ConnectionLimiter.limit(server, ConnectionLimits.ofThisProcess().internalPort())
                 .intercept(MisdirectedCalls.rejectedBy(credentials.hostName()))
                 .executor(calls)
                 .callExecutor(new ControlExecutorSupplier(control))

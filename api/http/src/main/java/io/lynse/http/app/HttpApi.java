@@ -5,6 +5,7 @@ import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.StoreSettings;
+import io.lynse.files.FileDescriptors;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
 import io.lynse.http.auth.KeysFile;
@@ -230,6 +231,7 @@ public class HttpApi {
 
     @Bean
     TomcatCustomizer tomcatCustomizer(HttpApiSettings settings) {
+        FileDescriptors.warnIfLimitIsLow();
         return new TomcatCustomizer(
                 MemoryPlan.ofThisProcess().bytesMax(MemoryUse.LONG_URLS), settings.drainTimeout());
     }

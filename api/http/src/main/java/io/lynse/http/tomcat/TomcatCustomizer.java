@@ -3,16 +3,23 @@ package io.lynse.http.tomcat;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
+import io.lynse.net.ConnectionLimits;
 
 import org.apache.catalina.Valve;
+import org.apache.catalina.connector.Connector;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.valves.ErrorReportValve;
+import org.apache.coyote.AbstractProtocol;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 import java.time.Duration;
+import java.util.List;
 
-/** Installs {@link ApiProtocol}, {@link DrainValve} and {@link JsonErrorValve}. */
+/**
+ * Installs {@link ApiProtocol}, {@link DrainValve} and {@link JsonErrorValve}, and limits the
+ * connections.
+ */
 public final class TomcatCustomizer
         implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
 
@@ -53,9 +60,27 @@ public final class TomcatCustomizer
                 connector ->
                         ((ApiProtocol) connector.getProtocolHandler())
                                 .configure(queryBudget, drainTimeout));
+        // Connector customizers run after every additional connector has been added.
+        factory.addConnectorCustomizers(
+                main ->
+                        limitConnections(
+                                main,
+                                factory.getAdditionalConnectors(),
+                                ConnectionLimits.ofThisProcess()));
         factory.addEngineValves(new DrainValve());
         factory.addContextCustomizers(
                 context -> replaceErrorValve((StandardHost) context.getParent()));
+    }
+
+    /** At its limit, a port leaves new connections in the backlog, where they use no descriptor. */
+    static void limitConnections(Connector main, List<Connector> others, ConnectionLimits limits) {
+        lowerLimit(main, limits.httpPort(others.size()));
+        for (Connector other : others) lowerLimit(other, limits.additionalPort(others.size()));
+    }
+
+    private static void lowerLimit(Connector connector, int connections) {
+        var protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
+        protocol.setMaxConnections(Math.min(protocol.getMaxConnections(), connections));
     }
 
     private static void replaceErrorValve(StandardHost host) {

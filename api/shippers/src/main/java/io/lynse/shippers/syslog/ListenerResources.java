@@ -2,6 +2,7 @@ package io.lynse.shippers.syslog;
 
 import io.lynse.config.settings.SyslogSettings;
 import io.lynse.model.Deadline;
+import io.lynse.net.ConnectionLimits;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import java.time.Duration;
@@ -31,7 +32,10 @@ record ListenerResources(
                 new SocketThreads(),
                 new SocketThreads(),
                 new Incidents(registry),
-                new Semaphore(settings.maxConnections()),
+                new Semaphore(
+                        Math.min(
+                                settings.maxConnections(),
+                                ConnectionLimits.ofThisProcess().syslogPorts())),
                 // A blocked connection holds its buffer and a copy of the frame.
                 new Semaphore(shareBytes / (2 * messageBytesMax), true),
                 messageBytesMax);

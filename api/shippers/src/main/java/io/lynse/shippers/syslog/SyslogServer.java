@@ -43,6 +43,7 @@ final class SyslogServer
     private final List<WriteGate> gates;
     private final ListenerResources resources;
     private final SyslogWriter writer;
+    private final int connectionsMax;
     private volatile boolean running;
 
     private interface Listener {
@@ -62,6 +63,7 @@ final class SyslogServer
         this.batches = batches;
         this.gates = gates;
         resources = ListenerResources.of(settings, registry);
+        connectionsMax = resources.connections().availablePermits();
         writer =
                 new SyslogWriter(
                         resources.queue(), batches, gates, settings.index(), resources.incidents());
@@ -71,7 +73,7 @@ final class SyslogServer
         Gauge.builder(
                         "lynse.syslog.connections",
                         resources.connections(),
-                        free -> settings.maxConnections() - free.availablePermits())
+                        free -> connectionsMax - free.availablePermits())
                 .description("open syslog connections")
                 .register(registry);
     }
@@ -83,6 +85,13 @@ final class SyslogServer
         if (refusal.isPresent()) {
             log.atWarn().addKeyValue("reason", refusal.get()).log("the syslog ports stay closed");
             return;
+        }
+        if (connectionsMax < settings.maxConnections()) {
+            log.atWarn()
+                    .addKeyValue("connections", connectionsMax)
+                    .log(
+                            "--syslog-max-connections is lowered to an eighth of the limit of open"
+                                    + " files");
         }
         writer.start();
         running = true;

@@ -1,5 +1,7 @@
 package io.lynse.streams.segment;
 
+import io.lynse.files.FileDescriptors;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,7 @@ import java.util.SequencedSet;
  * file must therefore keep its path until this input is closed.
  */
 public final class LocalSegmentInput implements SegmentInput {
-    static final int OPEN_CHANNELS_MAX = 512;
+    static final int OPEN_CHANNELS_MAX = Math.min(512, FileDescriptors.limit() / 8);
 
     /** The JDK caches a direct buffer per thread that is as large as the thread's largest I/O. */
     static final int IO_BYTES_MAX = 256 * 1024;
