@@ -1,6 +1,7 @@
 package io.lynse.storage;
 
 import io.lynse.files.Closeables;
+import io.lynse.files.FileDescriptors;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.apply.Applier;
@@ -277,6 +278,7 @@ public final class Store implements AutoCloseable {
     }
 
     private void close(boolean checkpoint) {
+        wal.stopWaitingForDescriptors();
         scrubber.close();
         checksumWorker.close();
         disk.close();
@@ -317,28 +319,30 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Reopens the collections that failed on a full disk now that space is available, and replays
+     * Reopens the collections that failed for lack of disk space or file descriptors, and replays
      * the entries they lack.
      */
     private void onSpaceAvailable() {
-        if (!dataset.failedOnFullDisk() || !recovering.compareAndSet(false, true)) return;
+        if (!dataset.failedOnShortage()
+                || FileDescriptors.areExhausted()
+                || !recovering.compareAndSet(false, true)) return;
         // This can wait for a checkpoint, which must not delay the disk checks of other stores.
         diskRecovery.execute(
                 () -> {
                     try {
                         checkpoints.runUnpinned(
-                                () -> applyThread.runBetweenEntries(this::reopenAfterDiskFull));
+                                () -> applyThread.runBetweenEntries(this::reopenAfterShortage));
                     } finally {
                         recovering.set(false);
                     }
                 });
     }
 
-    private void reopenAfterDiskFull() {
+    private void reopenAfterShortage() {
         Lsn applied = applier.appliedLsn();
         // The replay must not start earlier. The duplicate markers of earlier entries may have been
         // discarded, so duplicates would be applied twice.
-        dataset.reopenAfterDiskFull(
+        dataset.reopenAfterShortage(
                 applied,
                 complete -> LogReplay.catchUp(wal, format, applier, complete.next(), applied));
         lastChangeLsn = applied;

@@ -1,5 +1,6 @@
 package io.lynse.streams;
 
+import io.lynse.files.Shortage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 
@@ -13,15 +14,15 @@ import java.util.function.Consumer;
  * Whether the streams of a replica contain every applied entry. Thread-safe.
  *
  * <p>The streams are <em>suspended</em> when the memtables are full and cannot be flushed because
- * the disk is full. They keep their state, skip later appends, and replay those when there is
- * space. They <em>fail</em> when the manifest is corrupt or a write fails for another reason. That
- * lasts until a restart or a rebuild.
+ * of a {@link Shortage}. They keep their state, skip later appends, and replay those when the
+ * shortage ends. They <em>fail</em> when the manifest is corrupt or a write fails for another
+ * reason. That lasts until a restart or a rebuild.
  */
 final class StreamAvailability {
     private static final Logger log = LoggerFactory.getLogger(StreamAvailability.class);
     private static final String SUSPENDED =
-            "the log streams are unavailable on this node because the disk is full; they will be"
-                    + " reopened when the disk has free space";
+            "the log streams are unavailable on this node because the disk is full or the process"
+                    + " has no free file descriptors; they will be reopened when the shortage ends";
 
     private volatile @Nullable CollectionUnavailableException failure;
     private volatile @Nullable Lsn suspendedAfter;
@@ -31,7 +32,7 @@ final class StreamAvailability {
     synchronized void fail(Throwable cause) {
         if (failure != null) return;
         String remedy =
-                cause instanceof Error
+                leavesFilesIntact(cause)
                         ? "; restart the node to reopen them"
                         : "; their files were left unchanged and vector collections are still"
                                 + " served. A member of a shard group is rebuilt from an intact"
@@ -50,7 +51,9 @@ final class StreamAvailability {
     void suspendAfter(Lsn lsn) {
         incomplete = true;
         suspendedAfter = lsn;
-        log.atError().addKeyValue("lsn", lsn).log("log streams suspended because the disk is full");
+        log.atError()
+                .addKeyValue("lsn", lsn)
+                .log("log streams suspended for lack of disk space or file descriptors");
     }
 
     boolean isSuspended() {
@@ -66,7 +69,7 @@ final class StreamAvailability {
             replayAfter.accept(after);
             log.atInfo()
                     .addKeyValue("lsn", after)
-                    .log("replayed the entries that the log streams skipped on a full disk");
+                    .log("replayed the entries that the log streams skipped while suspended");
         } catch (RuntimeException | Error failed) {
             fail(failed);
         } finally {
@@ -94,12 +97,16 @@ final class StreamAvailability {
     /** Returns the reason for a failure that a restart may not repair, or null. */
     @Nullable String corruptionReason() {
         CollectionUnavailableException failed = failure;
-        return failed == null || failed.getCause() instanceof Error ? null : failed.getMessage();
+        return failed == null || leavesFilesIntact(failed.getCause()) ? null : failed.getMessage();
     }
 
-    /** Returns the reason for a failure of the JVM, which leaves the files intact, or null. */
+    /** Returns the reason for a failure that leaves the files intact, or null. */
     @Nullable String restartReason() {
         CollectionUnavailableException failed = failure;
-        return failed != null && failed.getCause() instanceof Error ? failed.getMessage() : null;
+        return failed != null && leavesFilesIntact(failed.getCause()) ? failed.getMessage() : null;
+    }
+
+    private static boolean leavesFilesIntact(@Nullable Throwable cause) {
+        return cause instanceof Error || Shortage.anyIsCauseOf(cause);
     }
 }

@@ -1,12 +1,12 @@
 package io.lynse.streams;
 
+import io.lynse.files.Shortage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.Erasure;
-import io.lynse.storage.disk.DiskFull;
 import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamCommit;
@@ -56,7 +56,7 @@ final class StreamCommits implements DatasetFiles {
 
     private volatile @Nullable Revision last;
     private @Nullable Revision prepared;
-    // The catalog includes the prepared commit, but a full disk prevented finishing it.
+    // The catalog includes the prepared commit, but a shortage prevented finishing it.
     private boolean unfinished;
     private volatile boolean rewriteManifest;
     private volatile boolean postponed;
@@ -92,7 +92,9 @@ final class StreamCommits implements DatasetFiles {
         return current == null ? 0 : current.commit.manifest().generation();
     }
 
-    /** Returns whether the last checkpoint left changes uncommitted because the disk was full. */
+    /**
+     * Returns whether the last checkpoint left changes uncommitted because of a {@link Shortage}.
+     */
     boolean isPostponed() {
         return postponed;
     }
@@ -138,15 +140,13 @@ final class StreamCommits implements DatasetFiles {
             next.commit.finish();
         } catch (IOException | RuntimeException failure) {
             // A restart may find either manifest, so the files of both are kept.
-            if (DiskFull.isCauseOf(failure)) {
+            if (Shortage.anyIsCauseOf(failure)) {
                 // Expiry still releases the files of this commit, and the next checkpoint retries
                 // it.
                 prepared = next;
                 unfinished = true;
                 postponed = true;
-                log.atWarn()
-                        .setCause(failure)
-                        .log("failed to commit log streams because the disk is full");
+                log.atWarn().setCause(failure).log("failed to commit log streams; retrying");
             } else {
                 onFailure.accept(failure);
             }
@@ -197,8 +197,8 @@ final class StreamCommits implements DatasetFiles {
     private void requireTransferable(boolean complete) {
         if (!complete)
             throw StreamSnapshot.unavailable(
-                    "this node cannot provide a snapshot: the disk is too full to commit its log"
-                            + " streams");
+                    "this node cannot provide a snapshot: it lacks the disk space or file"
+                            + " descriptors to commit its log streams");
     }
 
     @Override
@@ -249,14 +249,21 @@ final class StreamCommits implements DatasetFiles {
     /**
      * Reads the last manifest from disk. If it is corrupt, the next checkpoint writes a new one.
      *
-     * @return whether it is intact
+     * @return whether it was read and is intact
      */
     boolean scrubManifest() {
         Revision current = last;
-        if (current == null
-                || StreamCommit.isIntact(directory, current.commit.manifest())
-                || !current.equals(last)) {
-            return true;
+        try {
+            if (current == null
+                    || StreamCommit.isIntact(directory, current.commit.manifest())
+                    || !current.equals(last)) {
+                return true;
+            }
+        } catch (IOException shortage) {
+            log.atWarn()
+                    .setCause(shortage)
+                    .log("failed to read the stream manifest; the next scrub will retry");
+            return false;
         }
         log.atError()
                 .addKeyValue("path", directory.path())

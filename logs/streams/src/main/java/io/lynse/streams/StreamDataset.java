@@ -3,6 +3,7 @@ package io.lynse.streams;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.IngestEntries;
+import io.lynse.files.Shortage;
 import io.lynse.model.BlockExpiry;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
@@ -140,6 +141,10 @@ public final class StreamDataset implements Dataset, EventSource {
             directory.deleteUnreferenced(
                     manifest == null ? Set.of() : RemoteSegment.indexFileNames(manifest));
         } catch (IOException unreadable) {
+            if (Shortage.FILE_DESCRIPTORS.isCauseOf(unreadable)) {
+                throw new StorageOpenException(
+                        "cannot open " + directory.path() + ": " + unreadable, unreadable);
+            }
             if (catalog.collection() == null) {
                 throw new StorageOpenException(
                         "cannot clean " + directory.path() + ": " + unreadable, unreadable);
@@ -479,12 +484,12 @@ public final class StreamDataset implements Dataset, EventSource {
     }
 
     @Override
-    public boolean failedOnFullDisk() {
+    public boolean failedOnShortage() {
         return availability.isSuspended();
     }
 
     @Override
-    public void reopenAfterDiskFull(Lsn lastApplied, Consumer<Lsn> replayAfter) {
+    public void reopenAfterShortage(Lsn lastApplied, Consumer<Lsn> replayAfter) {
         flusher.onSpaceAvailable();
         availability.resume(replayAfter);
     }

@@ -135,6 +135,36 @@ class StreamFailureIT {
         }
     }
 
+    @Test
+    void aFlushWithoutFileDescriptorsIsRepeated() throws IOException {
+        var exhausted = new AtomicBoolean();
+        Path directory =
+                InterceptingFileSystem.path(
+                        temporary.resolve("node"),
+                        change -> {
+                            if (exhausted.get()
+                                    && change instanceof Change.Create
+                                    && change.path().toString().contains("collections")) {
+                                throw new IOException("Too many open files");
+                            }
+                            return true;
+                        });
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            node.append("main", "one");
+            exhausted.set(true);
+            node.pinCheckpoint();
+            assertThat(node.replica().corruptCollections()).isEmpty();
+            assertThat(node.files(".seg")).isEmpty();
+            node.append("main", "two");
+
+            exhausted.set(false);
+            node.pinCheckpoint();
+
+            assertThat(node.files(".seg")).isNotEmpty();
+            assertThat(node.events("main")).containsExactly("1 one", "2 two");
+        }
+    }
+
     /** Fails the writes of stream files, but not those of the log or the catalog. */
     private Path withFullDisk(AtomicBoolean full) {
         return InterceptingFileSystem.path(

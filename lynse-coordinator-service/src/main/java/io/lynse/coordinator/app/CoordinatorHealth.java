@@ -2,6 +2,7 @@ package io.lynse.coordinator.app;
 
 import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.health.HealthReport;
+import io.lynse.backend.health.StorageProblems;
 import io.lynse.backend.health.TaskProblems;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.diagnosis.ClusterObserver;
@@ -11,6 +12,7 @@ import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
+import io.lynse.files.FileDescriptors;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.maintenance.retention.LogSettingsService;
@@ -55,6 +57,8 @@ class CoordinatorHealth {
                     report = reshardings.addProblems(report, authority.image());
                     report = incompleteShards.addProblems(report);
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
+                    if (FileDescriptors.areExhausted())
+                        report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));
                 });

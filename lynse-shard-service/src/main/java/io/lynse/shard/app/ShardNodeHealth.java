@@ -2,9 +2,11 @@ package io.lynse.shard.app;
 
 import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.health.HealthReport;
+import io.lynse.backend.health.StorageProblems;
 import io.lynse.backend.health.TaskProblems;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
+import io.lynse.files.FileDescriptors;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.maintenance.retention.LogSettingsService;
@@ -46,10 +48,13 @@ class ShardNodeHealth {
                                             fatalFailure(engine, member.driver(), owner),
                                             engine.health().diskLevel(),
                                             unavailableCollections(engine.health()),
+                                            !engine.health().corruptCollections().isEmpty(),
                                             member.uploader().report().orElse(null),
                                             restore.progress().orElse(null))
                                     .report();
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
+                    if (FileDescriptors.areExhausted())
+                        report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));
                 });

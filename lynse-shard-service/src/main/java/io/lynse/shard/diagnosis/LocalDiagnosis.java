@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param quarantine why the node serves no data, or null
  * @param fatalFailure the failure that only a restart ends, or null
  * @param unavailableCollections the reason for each collection that rejects requests
+ * @param hasCorruptCollections whether one of the unavailable collections is corrupt
  * @param uploads the state of the uploads, or null if the node has no object store
  * @param restoreProgress the progress of the running restore, or null
  */
@@ -31,6 +32,7 @@ public record LocalDiagnosis(
         @Nullable String fatalFailure,
         DiskLevel disk,
         Map<String, String> unavailableCollections,
+        boolean hasCorruptCollections,
         @Nullable UploadReport uploads,
         @Nullable String restoreProgress) {
 
@@ -107,7 +109,10 @@ public record LocalDiagnosis(
                 disk == DiskLevel.FULL
                         ? "Free disk space. A collection that failed on the full disk is reopened"
                                 + " automatically"
-                        : repair());
+                        : hasCorruptCollections
+                                ? repair()
+                                : "Check the free disk space and the limit of open files. The data"
+                                        + " is intact, and is reopened automatically");
     }
 
     private String repair() {

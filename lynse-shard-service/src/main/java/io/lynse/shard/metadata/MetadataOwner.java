@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.DurableFiles;
+import io.lynse.files.FileDescriptors;
 import io.lynse.files.PrivateFiles;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
@@ -18,6 +19,7 @@ import io.lynse.shard.metadata.raft.OwnerChannels;
 import io.lynse.shard.metadata.raft.RaftInbound;
 import io.lynse.shard.metadata.raft.SharedPortRpc;
 import io.lynse.storage.directory.AtomicFile;
+import io.lynse.task.PeriodicTask;
 import io.lynse.wire.v1.MissesLeaderReply;
 import io.lynse.wire.v1.MissesLeaderRequest;
 import io.lynse.wire.v1.Owner;
@@ -27,6 +29,7 @@ import io.lynse.wire.v1.ProposeReply;
 import io.lynse.wire.v1.ReadImageReply;
 
 import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -48,6 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -89,6 +93,13 @@ public final class MetadataOwner implements AutoCloseable {
     private final LeaderDiskMonitor diskMonitor;
     private final RemovalDetector removalDetector;
     private final ShutdownOrder shutdownOrder;
+    private final ShortageRecovery shortage;
+    private final PeriodicTask recovery =
+            PeriodicTask.atFixedRate(
+                    "metadata-recovery", Duration.ofSeconds(1), this::recoverFromShortage);
+
+    /** The group that is closed for a reopening. This node remains one of its owners. */
+    private volatile @Nullable RaftGroupId reopening;
 
     private MetadataOwner(
             Path directory,
@@ -96,7 +107,9 @@ public final class MetadataOwner implements AutoCloseable {
             SharedPortRpc.Link link,
             ImageHistory history,
             PendingProposals pendingProposals,
+            ShortageRecovery shortage,
             Function<String, ManagedChannel> connect) {
+        this.shortage = shortage;
         this.directory = directory;
         this.raft = raft;
         this.inbound = link.inbound();
@@ -128,11 +141,24 @@ public final class MetadataOwner implements AutoCloseable {
             OwnerSettings settings,
             Function<String, ManagedChannel> connect)
             throws IOException {
+        return start(
+                directory,
+                node,
+                settings,
+                connect,
+                new ShortageRecovery(FileDescriptors::areExhausted));
+    }
+
+    static MetadataOwner start(
+            Path directory,
+            NodeId node,
+            OwnerSettings settings,
+            Function<String, ManagedChannel> connect,
+            ShortageRecovery shortage)
+            throws IOException {
         PrivateFiles.createDirectories(directory);
         var properties = settings.properties(directory);
-        RaftLogRecovery.recover(directory);
-        SnapshotGapRepair.repair(
-                directory, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
+        repairFiles(directory, properties);
         RaftConfigKeys.Rpc.setType(properties, new SharedPortRpc());
         var link =
                 new SharedPortRpc.Link(
@@ -147,12 +173,17 @@ public final class MetadataOwner implements AutoCloseable {
                         .setStateMachineRegistry(
                                 _ ->
                                         new MetadataStateMachine(
-                                                history, pendingProposals::markAppended))
+                                                history,
+                                                pendingProposals::markAppended,
+                                                shortage::onLogFailed))
                         .setProperties(properties)
                         .setParameters(link.asParameters())
                         .build();
         raft.start();
-        var owner = new MetadataOwner(directory, raft, link, history, pendingProposals, connect);
+        var owner =
+                new MetadataOwner(
+                        directory, raft, link, history, pendingProposals, shortage, connect);
+        owner.recovery.start();
         owner.group()
                 .ifPresent(
                         group ->
@@ -160,6 +191,48 @@ public final class MetadataOwner implements AutoCloseable {
                                         .addKeyValue("group", group.getUuid())
                                         .log("resuming as a metadata owner"));
         return owner;
+    }
+
+    private static void repairFiles(Path directory, RaftProperties properties) throws IOException {
+        RaftLogRecovery.recover(directory);
+        SnapshotGapRepair.repair(
+                directory, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
+    }
+
+    /** Reopens the group from its files, as a restart would. The next run repeats a failed step. */
+    private synchronized void recoverFromShortage() {
+        RaftGroupId group = group().orElse(null);
+        if (group == null || recovery.isClosed()) return;
+        if (reopening == null && (!shortage.shouldReopen(this::hasLeader) || isRemoved(describe())))
+            return;
+        reopening = group;
+        if (raft.getGroupIds().iterator().hasNext()) {
+            manage(
+                    GroupManagementRequest.newRemove(
+                            self, raft.getId(), callIds.incrementAndGet(), group, false, false));
+        }
+        shortage.onLogClosed();
+        try {
+            repairFiles(directory, raft.getProperties());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        manage(
+                GroupManagementRequest.newAdd(
+                        self,
+                        raft.getId(),
+                        callIds.incrementAndGet(),
+                        RaftGroup.valueOf(group, List.of()),
+                        false));
+        reopening = null;
+        log.atInfo()
+                .addKeyValue("group", group.getUuid())
+                .log("reopened the metadata after a lack of file descriptors");
+    }
+
+    private boolean hasLeader() {
+        OwnerReport report = describe();
+        return report.hasLeader() && !report.getClosed();
     }
 
     /**
@@ -243,7 +316,7 @@ public final class MetadataOwner implements AutoCloseable {
     /** Returns this node's Raft group. A node has at most one. */
     Optional<RaftGroupId> group() {
         var ids = raft.getGroupIds().iterator();
-        return ids.hasNext() ? Optional.of(ids.next()) : Optional.empty();
+        return ids.hasNext() ? Optional.of(ids.next()) : Optional.ofNullable(reopening);
     }
 
     /**
@@ -634,6 +707,7 @@ public final class MetadataOwner implements AutoCloseable {
 
     @Override
     public void close() {
+        recovery.closeAndWait(Duration.ofSeconds(10));
         leaderMonitor.close();
         diskMonitor.close();
         try {

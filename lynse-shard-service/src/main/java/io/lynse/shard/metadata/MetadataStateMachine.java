@@ -64,6 +64,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final ImageHistory history;
     private final DecidedProposals decided = new DecidedProposals(CACHED_REPLIES_MAX);
     private final Consumer<RaftClientRequest> onAppend;
+    private final Consumer<Throwable> onLogFailed;
 
     /**
      * Creates the state machine.
@@ -71,7 +72,11 @@ final class MetadataStateMachine extends BaseStateMachine {
      * @param onAppend called just before a proposal is appended to the leader's log, after which
      *     its outcome is in doubt
      */
-    MetadataStateMachine(ImageHistory history, Consumer<RaftClientRequest> onAppend) {
+    MetadataStateMachine(
+            ImageHistory history,
+            Consumer<RaftClientRequest> onAppend,
+            Consumer<Throwable> onLogFailed) {
+        this.onLogFailed = onLogFailed;
         this.history = history;
         this.onAppend = onAppend;
     }
@@ -273,6 +278,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        onLogFailed.accept(cause);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lynse.shard.replica;
 
+import io.lynse.files.Shortage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
@@ -372,6 +373,8 @@ final class PeerSender implements AutoCloseable {
         } catch (LogCorruptedException | UncheckedIOException unreadable) {
             Lsn at = reader == null ? current.from() : reader.nextLsn();
             endShipment(current);
+            // A log that is closing no longer waits for a file descriptor.
+            if (Shortage.FILE_DESCRIPTORS.isCauseOf(unreadable)) return;
             node.onLogCorrupted(at, String.valueOf(unreadable.getMessage()));
         } catch (IllegalStateException truncated) {
             endShipment(current); // this node is no longer the primary

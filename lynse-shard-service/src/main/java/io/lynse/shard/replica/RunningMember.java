@@ -360,7 +360,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                     fetch(from, epoch, stream);
             case Effect.InstallSnapshot(_, long stream) -> install(stream);
             case Effect.MarkForRebuild(var state, String reason) ->
-                    DiskFullRetry.run(
+                    ShortageRetry.run(
                             () -> storageState.markForRebuild(new RebuildMarker(state, reason)),
                             loop::backOff);
             case Effect.AppendChecksum(Lsn lsn, Epoch epoch) -> {
@@ -445,7 +445,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     private void persist(PersistentState persistent) {
         RuntimeState current = core.runtimeState();
-        DiskFullRetry.run(
+        ShortageRetry.run(
                 () ->
                         membership.transitionTo(
                                 new RuntimeState(

@@ -7,6 +7,7 @@ import io.lynse.backend.health.HealthReport;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.storage.disk.DiskLevel;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -22,11 +23,11 @@ class LocalDiagnosisTest {
             List.of(
                     arguments(
                             new LocalDiagnosis(
-                                    null, null, null, DiskLevel.OK, Map.of(), null, null),
+                                    null, null, null, DiskLevel.OK, Map.of(), false, null, null),
                             "healthy []"),
                     arguments(
                             new LocalDiagnosis(
-                                    null, null, null, DiskLevel.LOW, Map.of(), null, null),
+                                    null, null, null, DiskLevel.LOW, Map.of(), false, null, null),
                             "healthy [info disk_low]"),
                     arguments(
                             new LocalDiagnosis(
@@ -35,26 +36,56 @@ class LocalDiagnosisTest {
                                     null,
                                     DiskLevel.FULL,
                                     Map.of("d/c", "no space"),
+                                    false,
                                     null,
                                     null),
                             "degraded [critical disk_full, critical collection_unavailable]"),
                     arguments(
                             new LocalDiagnosis(
-                                    "g1", null, null, DiskLevel.FULL, Map.of(), null, null),
+                                    "g1", null, null, DiskLevel.FULL, Map.of(), false, null, null),
                             "degraded [warning disk_full, info local_view]"),
                     arguments(
                             new LocalDiagnosis(
-                                    null, "bad log", "bad log", DiskLevel.OK, Map.of(), null, null),
+                                    null,
+                                    "bad log",
+                                    "bad log",
+                                    DiskLevel.OK,
+                                    Map.of(),
+                                    false,
+                                    null,
+                                    null),
                             "down [critical data_corrupt]"),
                     arguments(
                             new LocalDiagnosis(
-                                    null, null, "fsync", DiskLevel.LOW, Map.of(), FAILING, null),
+                                    null,
+                                    null,
+                                    "fsync",
+                                    DiskLevel.LOW,
+                                    Map.of(),
+                                    false,
+                                    FAILING,
+                                    null),
                             "degraded [critical restart_required, warning upload_failing, info"
                                     + " disk_low]"),
                     arguments(
                             new LocalDiagnosis(
-                                    null, null, null, DiskLevel.OK, Map.of(), null, "50%"),
+                                    null, null, null, DiskLevel.OK, Map.of(), false, null, "50%"),
                             "degraded [critical restore_running]"));
+
+    @Test
+    void doesNotAdviseARestoreOfIntactData() {
+        var node =
+                new LocalDiagnosis(
+                        null,
+                        null,
+                        null,
+                        DiskLevel.OK,
+                        Map.of("d/c", "Too many open files"),
+                        false,
+                        null,
+                        null);
+        assertThat(node.report().problems().getFirst().action()).doesNotContain("backup");
+    }
 
     @ParameterizedTest(name = "{1}")
     @FieldSource("TABLE")

@@ -126,7 +126,7 @@ public final class EngineHealth {
 
     /**
      * Returns the unavailable collections that this node has lost permanently: those that are
-     * corrupt, or failed for a reason other than lack of disk space or memory.
+     * corrupt, or failed for a reason other than lack of disk space, file descriptors or memory.
      */
     public SortedMap<CollectionName, String> corruptCollections() {
         return replica.corruptCollections();

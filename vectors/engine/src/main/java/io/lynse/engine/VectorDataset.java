@@ -168,15 +168,15 @@ final class VectorDataset implements Dataset {
     }
 
     @Override
-    public boolean failedOnFullDisk() {
-        return collections.anyFailedOnFullDisk();
+    public boolean failedOnShortage() {
+        return collections.anyFailedOnShortage();
     }
 
     @Override
-    public void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter) {
+    public void reopenAfterShortage(Lsn applied, Consumer<Lsn> replayAfter) {
         try {
-            replayAfter.accept(collections.reopenAfterDiskFull(catalog(), applied));
-            changes.discardAll("entries were replayed after the disk was full");
+            replayAfter.accept(collections.reopenAfterShortage(catalog(), applied));
+            changes.discardAll("entries were replayed after a collection was reopened");
             collections.onReplayFinished();
         } catch (RuntimeException | Error failed) {
             collections.onReplayFailed(failed);

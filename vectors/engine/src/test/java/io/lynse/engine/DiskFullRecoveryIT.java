@@ -184,6 +184,34 @@ class DiskFullRecoveryIT {
         assertRowCount(idle, 0);
     }
 
+    @Test
+    void aLackOfFileDescriptorsIsNotCorruptionAndEndsWithoutARestart() {
+        CollectionId existing = engine.create("existing");
+        engine.bulkAdd(existing, new float[] {1});
+        watcher.set(
+                change -> {
+                    if (change instanceof Change.Create
+                            && change.path().toString().contains("/collections/")) {
+                        throw new IOException("Too many open files");
+                    }
+                    return true;
+                });
+        engine.engine().checkpoint();
+        CollectionId created = engine.create("created"); // Lucene cannot create its lock file.
+        assertThat(engine.engine().health().unavailableCollections()).hasSize(2);
+        assertThat(engine.engine().health().corruptCollections()).isEmpty();
+
+        watcher.set(_ -> true);
+
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> {
+                            assertRowCount(existing, 1);
+                            assertRowCount(created, 0);
+                        });
+    }
+
     /** Fills the disk and takes a checkpoint, whose writes to the given collections fail. */
     private void fillDisk(CollectionId... affected) {
         full = true;

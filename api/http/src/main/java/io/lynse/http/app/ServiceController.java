@@ -1,6 +1,7 @@
 package io.lynse.http.app;
 
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.files.FileDescriptors;
 import io.lynse.http.app.ServiceInfo.Readiness;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonOut;
@@ -50,7 +51,7 @@ final class ServiceController {
             access = Access.PUBLIC,
             traits = {Trait.EVERY_NODE, Trait.DURING_RESTORE, Trait.ALL_METHODS})
     void health(HttpServletResponse response) throws IOException {
-        boolean degraded = serviceInfo.isDegraded();
+        boolean degraded = serviceInfo.isDegraded() || FileDescriptors.areExhausted();
         var data = new TreeMap<String, Object>();
         data.put("status", degraded ? "degraded" : "healthy");
         data.put("degraded", degraded);
@@ -73,7 +74,12 @@ final class ServiceController {
             access = Access.PUBLIC,
             traits = {Trait.EVERY_NODE, Trait.DURING_RESTORE, Trait.ALL_METHODS})
     void ready(HttpServletResponse response) throws IOException {
-        Readiness readiness = serviceInfo.readiness();
+        Readiness readiness =
+                FileDescriptors.areExhausted()
+                        ? new Readiness(
+                                false,
+                                Map.of("status", "not_ready", "trouble", "too many open files"))
+                        : serviceInfo.readiness();
         var body = new TreeMap<>(readiness.body());
         if (Caller.scope().isLimited()) {
             // These details can name the collections of any database.

@@ -11,6 +11,8 @@ public enum HealthCode {
     DISK_FULL,
     /** A node's free space is below the soft watermark. */
     DISK_LOW,
+    /** The responding process cannot open files or accept connections. */
+    TOO_MANY_OPEN_FILES,
     /** A node has corrupt data. */
     DATA_CORRUPT,
     /** A node has had a fatal error, such as a failed fsync. */

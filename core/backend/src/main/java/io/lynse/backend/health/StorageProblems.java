@@ -3,6 +3,7 @@ package io.lynse.backend.health;
 import io.lynse.backend.health.HealthProblem.Level;
 import io.lynse.model.cluster.UploadReport;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +35,22 @@ public final class StorageProblems {
                     + " collection also frees space. The node recovers without a restart. If the"
                     + " watermark is too high for this disk, lower lynse.disk-hard-free, set"
                     + " lynse.disk-soft-free to at least the same value, and restart the node");
+    }
+
+    /** Returns the report with a first problem for a process that has no free file descriptors. */
+    public static HealthReport addTooManyOpenFiles(HealthReport report) {
+        var problems = new ArrayList<>(report.problems());
+        problems.addFirst(
+                HealthProblem.of(
+                        HealthCode.TOO_MANY_OPEN_FILES,
+                        Level.CRITICAL,
+                        "this node",
+                        List.of(),
+                        "This node has no free file descriptors, so it cannot open files or accept"
+                                + " connections",
+                        "The node recovers when descriptors are free. If the problem stays, raise"
+                                + " the limit of open files, and restart the node"));
+        return HealthReport.of(report.status() == HealthReport.Overall.DOWN, problems);
     }
 
     /** Describes failing uploads by the error of one of them. */

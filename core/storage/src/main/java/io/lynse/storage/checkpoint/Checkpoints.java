@@ -80,6 +80,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private long periodBytes; // applied since the last check for the end of a burst
     private boolean burstCheckScheduled;
     private boolean stopped;
+    private boolean unfinished; // The last checkpoint failed. Guarded by the checkpoint lock.
     private volatile BooleanSupplier diskFull = () -> false;
     private volatile BooleanSupplier diskLow = () -> false;
     private volatile boolean unpinRequested;
@@ -293,6 +294,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         checkpointLock.lock();
         try {
             resetAppliedBytes();
+            unfinished = true;
             WrittenCatalog written = commit(applied);
             // A collection was dropped concurrently, so try again.
             while (!pin.test(written.image)) written = commit(applied);
@@ -300,6 +302,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
             covered = coveredOnDisk(written.image.state(), written.flushedLsns);
             trim();
             deduplicationTable.discardSkippedUpTo(covered);
+            unfinished = false;
             return covered;
         } finally {
             checkpointLock.unlock();
@@ -397,6 +400,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     unpinRequested = false;
                     wal.retention().expirePins();
                 }
+                if (now == Action.TRIM && unfinished) now = Action.ALL;
                 // Only a new commit releases the files that an erasure or a merge has replaced.
                 if (now == Action.TRIM && (eraser.isUnfinished() || files.hasReplacedFiles()))
                     now = Action.ALL;

@@ -67,15 +67,15 @@ final class CombinedDataset implements Dataset {
     }
 
     @Override
-    public boolean failedOnFullDisk() {
-        return first.failedOnFullDisk() || second.failedOnFullDisk();
+    public boolean failedOnShortage() {
+        return first.failedOnShortage() || second.failedOnShortage();
     }
 
     /** Each dataset replays on its own. The other one skips the entries that it contains. */
     @Override
-    public void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter) {
-        if (first.failedOnFullDisk()) first.reopenAfterDiskFull(applied, replayAfter);
-        if (second.failedOnFullDisk()) second.reopenAfterDiskFull(applied, replayAfter);
+    public void reopenAfterShortage(Lsn applied, Consumer<Lsn> replayAfter) {
+        if (first.failedOnShortage()) first.reopenAfterShortage(applied, replayAfter);
+        if (second.failedOnShortage()) second.reopenAfterShortage(applied, replayAfter);
     }
 
     @Override

@@ -91,19 +91,19 @@ public interface Dataset extends AutoCloseable {
     ApplyResult.Result reapply(Lsn lsn, Operation operation);
 
     /**
-     * Returns whether a collection failed on a full disk and waits for {@link
-     * #reopenAfterDiskFull}.
+     * Returns whether a collection failed for lack of disk space or file descriptors and waits for
+     * {@link #reopenAfterShortage}.
      */
-    boolean failedOnFullDisk();
+    boolean failedOnShortage();
 
     /**
-     * Reopens the collections that failed on a full disk, on the apply thread and while no
-     * checkpoint runs.
+     * Reopens the collections that failed for lack of disk space or file descriptors, on the apply
+     * thread and while no checkpoint runs.
      *
      * @param applied the last applied entry
      * @param replayAfter replays the entries after the given LSN, up to {@code applied}
      */
-    void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter);
+    void reopenAfterShortage(Lsn applied, Consumer<Lsn> replayAfter);
 
     /** Reads all stored data once at a limited rate. Returns whether all of it is intact. */
     boolean scrub(ScrubRateLimiter rateLimiter);

@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.storage.disk.DiskFull;
+import io.lynse.files.Shortage;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +129,7 @@ final class GroupCommitWriter {
                 stalled = false;
                 return;
             } catch (IOException failed) {
-                if (!DiskFull.isCauseOf(failed)) throw failed;
+                if (!Shortage.DISK_SPACE.isCauseOf(failed)) throw failed;
                 if (!stalled) {
                     LOG.atError()
                             .setCause(failed)

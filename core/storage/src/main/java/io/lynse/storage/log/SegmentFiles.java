@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.storage.disk.DiskFull;
+import io.lynse.files.Shortage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -273,7 +273,7 @@ final class SegmentFiles {
         try {
             fill(file, from, to);
         } catch (IOException failed) {
-            if (!DiskFull.isCauseOf(failed) || file.size() < to) throw failed;
+            if (!Shortage.DISK_SPACE.isCauseOf(failed) || file.size() < to) throw failed;
             zeroUsed(file, from, to, SECTOR_BYTES);
         }
     }

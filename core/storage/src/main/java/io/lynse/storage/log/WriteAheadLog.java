@@ -37,7 +37,8 @@ import java.util.function.LongSupplier;
  *   <li>Of the unconfirmed entries, at most a prefix survives. Recovery never returns a partial
  *       entry or an entry after a gap.
  *   <li>A failed write or fsync is not retried. The state of the disk is unknown, so the log stops
- *       permanently. The only exception is a write to a full disk (see {@link GroupCommitWriter}).
+ *       permanently. The only exceptions are a write to a full disk (see {@link GroupCommitWriter})
+ *       and a lack of file descriptors (see {@link RetryingDisk}).
  * </ul>
  *
  * {@link SegmentHeader}, {@link FrameHeader} and {@link TruncationIntent} describe the file
@@ -55,6 +56,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private static final Duration APPEND_LOCK_WAIT = Duration.ofSeconds(1);
 
     private final ReentrantLock lock = new ReentrantLock();
+    private final RetryingDisk disk;
     private final LogState state;
     private final LogThread thread;
     private final LogTruncator truncator;
@@ -62,7 +64,9 @@ public final class WriteAheadLog implements AutoCloseable {
     private final ReadableLog readable;
     private final Retention retention;
 
-    private WriteAheadLog(LogDisk disk, LogSettings settings, SegmentFiles files, LogState state) {
+    private WriteAheadLog(
+            RetryingDisk disk, LogSettings settings, SegmentFiles files, LogState state) {
+        this.disk = disk;
         this.state = state;
         Condition appendLockReleased = lock.newCondition();
         Condition space = lock.newCondition();
@@ -171,10 +175,12 @@ public final class WriteAheadLog implements AutoCloseable {
             LongSupplier segmentIds,
             Lsn needed)
             throws IOException {
-        var files = new SegmentFiles(disk, settings.segmentBytes(), background);
+        var retrying = new RetryingDisk(disk);
+        var files = new SegmentFiles(retrying, settings.segmentBytes(), background);
         var state = new LogState(LogRecovery.run(disk, files, needed), settings, files, segmentIds);
         if (state.active().file == null) files.create(state.active());
-        var log = new WriteAheadLog(disk, settings, files, state);
+        var log = new WriteAheadLog(retrying, settings, files, state);
+        retrying.setRetrying(true);
         log.thread.start();
         log.retention.setRequiredFrom(needed);
         return log;
@@ -422,7 +428,13 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     @Override
     public void close() {
+        stopWaitingForDescriptors();
         thread.close();
+    }
+
+    /** Makes a lack of file descriptors fail like any other I/O error from now on. */
+    public void stopWaitingForDescriptors() {
+        disk.setRetrying(false);
     }
 
     /** Records the durable LSN on disk immediately, instead of after the idle delay. */

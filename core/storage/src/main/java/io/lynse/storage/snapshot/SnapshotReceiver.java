@@ -2,6 +2,7 @@ package io.lynse.storage.snapshot;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.Shortage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.apply.AppliedState;
@@ -29,6 +30,7 @@ import io.lynse.storage.log.WriteAheadLog;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,6 +250,11 @@ public final class SnapshotReceiver implements AutoCloseable {
                     catalog.flushedLsns().getOrDefault(id, Lsn.NONE),
                     cancelled);
         } catch (IOException | RuntimeException corruption) {
+            if (Shortage.FILE_DESCRIPTORS.isCauseOf(corruption)) {
+                throw new UncheckedIOException(
+                        "cannot verify " + path + ": " + corruption.getMessage(),
+                        new IOException(corruption));
+            }
             throw new CorruptSnapshotException(
                     "the fetched files of collection "
                             + id

@@ -1,5 +1,6 @@
 package io.lynse.streams.commit;
 
+import io.lynse.files.Shortage;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.streams.segment.SegmentDescription;
@@ -75,11 +76,17 @@ public final class StreamCommit implements AutoCloseable {
         return manifest;
     }
 
-    /** Returns whether the manifest on disk is still readable and unchanged. */
-    public static boolean isIntact(StreamDirectory directory, StreamManifest manifest) {
+    /**
+     * Returns whether the manifest on disk is still readable and unchanged.
+     *
+     * @throws IOException if the process has no free file descriptors
+     */
+    public static boolean isIntact(StreamDirectory directory, StreamManifest manifest)
+            throws IOException {
         try {
             return directory.readManifest(manifest.generation()).equals(manifest);
         } catch (IOException unreadable) {
+            if (Shortage.FILE_DESCRIPTORS.isCauseOf(unreadable)) throw unreadable;
             return false;
         }
     }

@@ -1,7 +1,7 @@
 package io.lynse.streams.flush;
 
+import io.lynse.files.Shortage;
 import io.lynse.query.source.BatchChunk;
-import io.lynse.storage.disk.DiskFull;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * reaches the threshold, when its block is sealed, when the {@link BufferBudget} is under pressure,
  * when ingestion pauses, and for a commit.
  *
- * <p>A flush that fails on a full disk changes nothing, and is retried every second.
+ * <p>A flush that fails because of a {@link Shortage} changes nothing, and is retried every second.
  */
 public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamFlusher.class);
@@ -49,7 +49,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
      * The reactions to a flush.
      *
      * @param onFlushed runs after a segment is added
-     * @param onFailure receives failures other than a full disk
+     * @param onFailure receives failures other than a shortage
      */
     public record Callbacks(Runnable onFlushed, Consumer<Throwable> onFailure) {}
 
@@ -64,7 +64,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     private final ReentrantLock flushLock = new ReentrantLock();
     private final AtomicBoolean requested = new AtomicBoolean();
     private volatile BooleanSupplier diskExhausted = () -> false;
-    private volatile boolean diskFull;
+    private volatile boolean inShortage;
     private final AtomicBoolean pauseCheckScheduled = new AtomicBoolean();
     private volatile long appendedAtNanos = System.nanoTime();
 
@@ -98,7 +98,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /**
      * Blocks the apply thread while the budget is exceeded or the flushes have a backlog.
      *
-     * @return false if the budget stays exceeded because this replica's disk is full
+     * @return false if the budget stays exceeded because this replica cannot flush
      */
     public boolean awaitCapacity() {
         budget.awaitCapacity(this);
@@ -130,7 +130,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     /** Lets {@link #awaitCapacity} try a flush again. */
     public void onSpaceAvailable() {
-        diskFull = false;
+        inShortage = false;
     }
 
     @Override
@@ -140,7 +140,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     @Override
     public boolean canFlush() {
-        return !diskFull && !diskExhausted.getAsBoolean();
+        return !inShortage && !diskExhausted.getAsBoolean();
     }
 
     /** One memtable can fill while another is flushed. More would only enlarge the heap. */
@@ -196,7 +196,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     }
 
     private @Nullable EventBlock nextBlock() {
-        boolean any = diskFull ? budget.isUnderPressure() : equals(budget.nextToFlush());
+        boolean any = inShortage ? budget.isUnderPressure() : equals(budget.nextToFlush());
         return table.blocks().stream()
                 .filter(block -> any ? !block.buffer().isEmpty() : isDue(block))
                 .max(Comparator.comparingLong(block -> block.buffer().heapBytes()))
@@ -212,7 +212,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
                                 writer.add(each.firstSequence(), each.batch());
                         });
         table.publishFlush(block, segment);
-        diskFull = false;
+        inShortage = false;
         counters.flushes().increment();
         counters.flushedBytes().add(segment.description().bytes());
         budget.onReleased();
@@ -250,7 +250,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
                 streams.add(new StreamManifest.ListedStream(stream.getKey(), blocks));
             }
             writer.write(snapshot, streams);
-            diskFull = false;
+            inShortage = false;
             return true;
         } catch (IOException | RuntimeException | Error failure) {
             onFailure(failure);
@@ -263,13 +263,11 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     }
 
     private void onFailure(Throwable failure) {
-        if (!DiskFull.isCauseOf(failure)) {
+        if (!Shortage.anyIsCauseOf(failure)) {
             callbacks.onFailure.accept(failure);
-        } else if (!diskFull) {
-            diskFull = true;
-            log.atWarn()
-                    .setCause(failure)
-                    .log("failed to flush log streams because the disk is full; retrying");
+        } else if (!inShortage) {
+            inShortage = true;
+            log.atWarn().setCause(failure).log("failed to flush log streams; retrying");
         }
         budget.onReleased();
     }

@@ -7,6 +7,7 @@ import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.VectorsFormat;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.files.DurableFiles;
+import io.lynse.files.Shortage;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
@@ -284,6 +285,7 @@ final class CollectionFiles implements AutoCloseable {
                             SegmentInfos.readLatestCommit(directory).getUserData().entrySet());
             return latest.flushedLsn().compareTo(logEnd) > 0;
         } catch (IOException | RuntimeException unreadable) {
+            if (Shortage.FILE_DESCRIPTORS.isCauseOf(unreadable)) throw unreadable;
             return false; // Opening the collection also fails, and reports the cause.
         }
     }

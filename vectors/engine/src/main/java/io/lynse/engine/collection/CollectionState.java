@@ -11,6 +11,7 @@ import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.Shortage;
 import io.lynse.model.BatchRules;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -24,7 +25,6 @@ import io.lynse.model.change.RowChangeRules;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.copy.UsedIds;
 import io.lynse.storage.dataset.CollectionUnavailableException;
-import io.lynse.storage.disk.DiskFull;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
@@ -521,8 +521,9 @@ final class CollectionState implements FlushCycle.Owner {
                                 + files.path()
                                 + ": "
                                 + cause.getMessage()
-                                + (DiskFull.isCauseOf(cause)
-                                        ? "; it will be reopened when the disk has free space"
+                                + (Shortage.anyIsCauseOf(cause)
+                                        ? "; it will be reopened when "
+                                                + Shortage.endCondition(cause)
                                         : "; restart the node to reopen it"),
                         cause);
         failure = reason;

@@ -8,6 +8,7 @@ import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.Shortage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
@@ -15,7 +16,6 @@ import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.StorageOpenException;
-import io.lynse.storage.disk.DiskFull;
 import io.lynse.storage.resource.TaskGroup;
 
 import org.jspecify.annotations.Nullable;
@@ -117,26 +117,26 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                 .log("collection unavailable");
     }
 
-    /** Returns whether any collection is unavailable because the disk was full. */
-    public boolean anyFailedOnFullDisk() {
-        return open.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.failure()))
-                || failed.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.cause));
+    /** Returns whether any collection is unavailable because of a {@link Shortage}. */
+    public boolean anyFailedOnShortage() {
+        return open.values().stream().anyMatch(found -> Shortage.anyIsCauseOf(found.failure()))
+                || failed.values().stream().anyMatch(found -> Shortage.anyIsCauseOf(found.cause));
     }
 
     /**
-     * Reopens the collections that failed on a full disk, as a restart would. The caller must then
-     * replay the entries that their files lack.
+     * Reopens the collections that failed because of a {@link Shortage}, as a restart would. The
+     * caller must then replay the entries that their files lack.
      *
      * @param applied the last applied entry
      * @return the LSN up to which all reopened collections are complete
      */
-    public Lsn reopenAfterDiskFull(CatalogImage catalog, Lsn applied) {
+    public Lsn reopenAfterShortage(CatalogImage catalog, Lsn applied) {
         Lsn lowest = applied;
         for (CollectionRecord record : catalog.storedRecords()) {
             CollectionId id = record.info().id();
             Collection previous = open.get(id);
             FailedCollection unavailable = failed.get(id);
-            if (!DiskFull.isCauseOf(
+            if (!Shortage.anyIsCauseOf(
                     previous != null
                             ? previous.failure()
                             : unavailable != null ? unavailable.cause : null)) {
@@ -156,7 +156,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             log.atInfo()
                     .addKeyValue("collection", id)
                     .addKeyValue("folded_lsn", flushedLsn)
-                    .log("reopened collection after disk space was freed");
+                    .log("reopened collection after a lack of disk space or file descriptors");
         }
         return lowest;
     }
@@ -198,8 +198,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         if (awaitingReplay.containsKey(id)) {
             throw new LynseException(
                     new LynseError.Unavailable(
-                            "collection " + id + " is being reopened after the disk was full",
-                            RETRY_AFTER));
+                            "collection " + id + " is being reopened", RETRY_AFTER));
         }
         return found;
     }
@@ -309,14 +308,14 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     /**
      * Like {@link #unavailableReason}, but returns null if the files are intact and the collection
-     * only lacks disk space or memory.
+     * only lacks disk space, file descriptors or memory.
      */
     public @Nullable String corruptionReason(CollectionId id) {
         Collection found = open.get(id);
         FailedCollection unavailable = failed.get(id);
         CollectionUnavailableException cause =
                 found != null ? found.failure() : unavailable != null ? unavailable.cause : null;
-        return DiskFull.isCauseOf(cause) || isJvmError(cause) ? null : unavailableReason(id);
+        return Shortage.anyIsCauseOf(cause) || isJvmError(cause) ? null : unavailableReason(id);
     }
 
     /**
@@ -429,8 +428,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     private static String reason(CollectionId id, FailedCollection failure) {
         String remedy =
-                DiskFull.isCauseOf(failure.cause)
-                        ? "; it will be reopened when the disk has free space"
+                Shortage.anyIsCauseOf(failure.cause)
+                        ? "; it will be reopened when " + Shortage.endCondition(failure.cause)
                         : isJvmError(failure.cause)
                                 ? "; restart the node to reopen it"
                                 : "; its files were left unchanged and other collections are still"

@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-class DiskFullRetryTest {
+class ShortageRetryTest {
 
     private final AtomicInteger attempts = new AtomicInteger();
     private final AtomicInteger backoffs = new AtomicInteger();
 
     @Test
     void retriesUntilSpaceIsAvailable() {
-        DiskFullRetry.run(
+        ShortageRetry.run(
                 () -> {
                     if (attempts.incrementAndGet() < 4) throw wrapped("No space left on device");
                 },
@@ -32,7 +32,7 @@ class DiskFullRetryTest {
     void stopsRetryingOnShutdown() {
         assertThatThrownBy(
                         () ->
-                                DiskFullRetry.run(
+                                ShortageRetry.run(
                                         () -> {
                                             attempts.incrementAndGet();
                                             throw wrapped("No space left on device");
@@ -46,7 +46,7 @@ class DiskFullRetryTest {
     void doesNotRetryOtherIoErrors() {
         assertThatThrownBy(
                         () ->
-                                DiskFullRetry.run(
+                                ShortageRetry.run(
                                         () -> {
                                             attempts.incrementAndGet();
                                             throw wrapped("Input/output error");

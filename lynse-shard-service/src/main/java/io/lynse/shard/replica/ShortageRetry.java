@@ -1,6 +1,6 @@
 package io.lynse.shard.replica;
 
-import io.lynse.storage.disk.DiskFull;
+import io.lynse.files.Shortage;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,18 +8,18 @@ import org.slf4j.LoggerFactory;
 import java.util.function.BooleanSupplier;
 
 /**
- * Retries a write while the disk is full, so that a temporary ENOSPC does not stop the replica.
- * While it waits, the member is unresponsive, as with a hung disk, and the group continues without
- * it. The pending decision stays valid, because no other node has learned of it yet.
+ * Retries a write during a {@link Shortage}, so that a temporary ENOSPC or EMFILE does not stop the
+ * replica. While it waits, the member is unresponsive, as with a hung disk, and the group continues
+ * without it. The pending decision stays valid, because no other node has learned of it yet.
  */
-final class DiskFullRetry {
+final class ShortageRetry {
 
-    private static final Logger log = LoggerFactory.getLogger(DiskFullRetry.class);
+    private static final Logger log = LoggerFactory.getLogger(ShortageRetry.class);
 
-    private DiskFullRetry() {}
+    private ShortageRetry() {}
 
     /**
-     * Runs a task, and retries it while it fails because the disk is full.
+     * Runs a task, and retries it while it fails because of a shortage.
      *
      * @param task the task, which must be safe to repeat after a partial failure
      * @param backOff waits between attempts, and returns false to stop retrying
@@ -31,15 +31,15 @@ final class DiskFullRetry {
             try {
                 task.run();
                 if (retrying) {
-                    log.atInfo().log("disk space is available again; membership state saved");
+                    log.atInfo().log("membership state saved; replication resumes");
                 }
                 return;
             } catch (RuntimeException failed) {
-                if (!DiskFull.isCauseOf(failed)) throw failed;
+                if (!Shortage.anyIsCauseOf(failed)) throw failed;
                 if (!retrying) {
                     log.atError()
                             .setCause(failed)
-                            .log("disk is full; replication is paused until space is freed");
+                            .log("replication is paused until {}", Shortage.endCondition(failed));
                 }
                 if (!backOff.getAsBoolean()) throw failed;
             }
