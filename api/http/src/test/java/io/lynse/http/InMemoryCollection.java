@@ -1,6 +1,7 @@
 package io.lynse.http;
 
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
@@ -68,6 +69,17 @@ final class InMemoryCollection {
 
     CollectionInfo info() {
         return info;
+    }
+
+    void rename(CollectionName name) {
+        info =
+                new CollectionInfo(
+                        info.id(),
+                        name,
+                        info.dimension(),
+                        info.elementType(),
+                        info.description(),
+                        info.indexMode());
     }
 
     void describe(String description) {

@@ -23,6 +23,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
@@ -64,6 +65,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A minimal backend for tests of the HTTP layer: maps under one lock, and exact search over all
@@ -173,21 +175,24 @@ public final class InMemoryDatabases
 
     @Override
     public synchronized List<CollectionInfo> listCollections(String database) {
-        return collectionsOf(database).values().stream().map(InMemoryCollection::info).toList();
+        return collectionsOf(database).values().stream()
+                .map(InMemoryCollection::info)
+                .filter(info -> !info.name().isHidden())
+                .toList();
     }
 
     @Override
     public synchronized boolean collectionExists(CollectionName name) {
         return databases.containsKey(name.database())
-                && collectionsOf(name.database()).containsKey(name.collection());
+                && collectionsOf(name.database()).containsKey(name.storedCollection());
     }
 
     @Override
     public synchronized CollectionInfo openCollection(
             CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         var all = collectionsOf(name.database());
-        if (dropIfExists) all.remove(name.collection());
-        InMemoryCollection there = all.get(name.collection());
+        if (dropIfExists) all.remove(name.storedCollection());
+        InMemoryCollection there = all.get(name.storedCollection());
         if (there == null) {
             there =
                     new InMemoryCollection(
@@ -198,7 +203,7 @@ public final class InMemoryDatabases
                                     spec.elementType(),
                                     spec.description(),
                                     null));
-            all.put(name.collection(), there);
+            all.put(name.storedCollection(), there);
         } else if (there.info().elementType() != spec.elementType()) {
             throw invalid(
                     "dtypes",
@@ -222,7 +227,43 @@ public final class InMemoryDatabases
 
     @Override
     public synchronized void dropCollection(CollectionName name, Deadline deadline) {
-        collectionsOf(name.database()).remove(name.collection());
+        collectionsOf(name.database()).remove(name.storedCollection());
+    }
+
+    @Override
+    public synchronized void switchCollection(CollectionSwitch change, Deadline deadline) {
+        CollectionName hidden =
+                allCollections()
+                        .filter(info -> info.id().equals(change.loaded()))
+                        .findAny()
+                        .orElseThrow()
+                        .name();
+        if (!hidden.isHidden()) return;
+        CollectionName name = hidden.visible();
+        var error =
+                change.validationError(
+                        name, collectionExists(name) ? describeCollection(name).id() : null, false);
+        if (error.isPresent()) throw new LynseException(error.get());
+        InMemoryCollection loaded = find(hidden);
+        dropCollection(hidden, deadline);
+        loaded.rename(name);
+        collectionsOf(name.database()).put(name.collection(), loaded);
+    }
+
+    @Override
+    public void abandonLoad(CollectionName hidden, Deadline deadline) {
+        dropCollection(hidden, deadline);
+    }
+
+    @Override
+    public synchronized List<CollectionName> listLoads() {
+        return allCollections().map(CollectionInfo::name).filter(CollectionName::isHidden).toList();
+    }
+
+    private Stream<CollectionInfo> allCollections() {
+        return databases.values().stream()
+                .flatMap(all -> all.values().stream())
+                .map(InMemoryCollection::info);
     }
 
     @Override
@@ -411,7 +452,7 @@ public final class InMemoryDatabases
             Deadline deadline) {
         InMemoryCollection collection = find(name);
         if (mode != null && mode.approximate() && collection.stats().live() == 0) {
-            throw new LynseException(new LynseError.EmptyCollection(name.collection()));
+            throw new LynseException(new LynseError.EmptyCollection(name.storedCollection()));
         }
         collection.index(mode);
         indexParameters.put(collection.info().id(), parameters);
@@ -628,9 +669,10 @@ public final class InMemoryDatabases
     }
 
     private InMemoryCollection find(CollectionName name) {
-        InMemoryCollection collection = collectionsOf(name.database()).get(name.collection());
+        InMemoryCollection collection = collectionsOf(name.database()).get(name.storedCollection());
         if (collection == null) {
-            throw new LynseException(new LynseError.NotFound("collection", name.collection()));
+            throw new LynseException(
+                    new LynseError.NotFound("collection", name.storedCollection()));
         }
         return collection;
     }

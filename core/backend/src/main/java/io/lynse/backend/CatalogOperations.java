@@ -7,6 +7,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Deadline;
 import io.lynse.model.index.IndexParameters;
 
@@ -72,6 +73,23 @@ public interface CatalogOperations {
      * @throws LynseException NotFound if the database does not exist
      */
     void dropCollection(CollectionName name, Deadline deadline);
+
+    /**
+     * Atomically replaces or creates a collection with a {@linkplain CollectionName#isHidden
+     * hidden} one. The call can be repeated.
+     *
+     * @throws LynseException Conflict if the name does not have the expected collection; NotFound
+     *     if the load was abandoned
+     */
+    void switchCollection(CollectionSwitch change, Deadline deadline);
+
+    /**
+     * Drops a hidden collection, unless its switch has happened. No switch can happen afterwards.
+     */
+    void abandonLoad(CollectionName hidden, Deadline deadline);
+
+    /** Returns the hidden collections of all databases. No other listing includes them. */
+    List<CollectionName> listLoads();
 
     void updateDescription(CollectionName name, String description, Deadline deadline);
 

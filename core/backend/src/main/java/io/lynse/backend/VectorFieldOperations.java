@@ -22,14 +22,6 @@ import java.util.List;
 
 /** Defines, fills and searches named vector fields. See {@link Backend} for the common contract. */
 public interface VectorFieldOperations {
-    /**
-     * Verifies that every node can store vector fields, attached vectors and blobs. A standalone
-     * node always can.
-     *
-     * @throws LynseException Unavailable, with the node whose version is too old or unknown
-     */
-    default void requireSupport(Deadline deadline) {}
-
     /** Returns the named fields, sorted by name. The main vector is not included. */
     List<VectorField> listVectorFields(CollectionName name);
 

@@ -258,6 +258,7 @@ public record ClusterImage(
 
     /** Returns the collection that has this alias. */
     public Optional<CollectionImage> collectionByAlias(CollectionName alias) {
+        if (alias.isHidden()) return Optional.empty();
         return collections.values().stream()
                 .filter(
                         collection ->
@@ -277,10 +278,16 @@ public record ClusterImage(
         return aliases;
     }
 
-    /** Returns the collections of a database, sorted by name. */
+    /** Returns the collections of all databases, without the hidden ones. */
+    public List<CollectionImage> visibleCollections() {
+        return collections.values().stream().filter(each -> !each.name().isHidden()).toList();
+    }
+
+    /** Returns the visible collections of a database, sorted by name. */
     public List<CollectionImage> collectionsOf(String database) {
         return collections.values().stream()
                 .filter(collection -> collection.name().database().equals(database))
+                .filter(collection -> !collection.name().isHidden())
                 .toList();
     }
 

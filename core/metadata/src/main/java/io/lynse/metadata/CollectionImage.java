@@ -26,7 +26,8 @@ import java.util.Optional;
  * @param nextId the first integer id that has not been allocated
  * @param vectorFields the named vector fields, sorted by name
  * @param aliases the other names of the collection in its database, sorted
- * @param origin the id of the first generation, which identifies the collection until it is dropped
+ * @param origin identifies the collection until it is dropped. It is the id of the first
+ *     generation, or a later id if a load has filled that generation.
  * @param resharding the move to a new generation, until the unused generation is dropped
  */
 public record CollectionImage(
@@ -121,9 +122,19 @@ public record CollectionImage(
     }
 
     public CollectionInfo info() {
-        int reshardedTo = id.equals(origin) ? 0 : table.groups().size();
+        int reshardedTo = id.equals(origin) || isLoaded() ? 0 : table.groups().size();
         return new CollectionInfo(
                 origin, name, dimension, elementType, description, indexMode, id, reshardedTo);
+    }
+
+    /** Returns whether a load has filled this generation. */
+    public boolean isLoaded() {
+        return id.value() < origin.value();
+    }
+
+    /** Returns whether {@link #resharding} only keeps the generation that a load has replaced. */
+    public boolean keepsReplacedGeneration() {
+        return resharding != null && resharding.isSwitched() && isLoaded();
     }
 
     public Generation generation() {

@@ -5,6 +5,7 @@ import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
 import io.lynse.model.PropertyChange;
@@ -83,6 +84,9 @@ public sealed interface Command {
 
     /** Changes the aliases of a database atomically. */
     record ChangeAliases(AliasChange change) implements Command {}
+
+    /** Makes a hidden collection visible. See {@link LoadRules}. */
+    record SwitchCollection(CollectionSwitch change) implements Command {}
 
     /** Creates a named vector field. Has no effect if it exists with the same settings. */
     record CreateVectorField(CollectionId collection, VectorField field) implements Command {}

@@ -88,6 +88,7 @@ public sealed interface Decision {
                     Command.SetVectorFieldIndex _,
                     Command.UpdateDescription _,
                     Command.ChangeAliases _,
+                    Command.SwitchCollection _,
                     Command.DefineCollection _,
                     Command.ChangeProperties _,
                     Command.StartResharding _,
@@ -153,6 +154,11 @@ public sealed interface Decision {
                             image,
                             id,
                             collection -> ReshardingRules.start(image, collection, shards));
+            case Command.SwitchCollection(var change) ->
+                    onCollection(
+                            image,
+                            change.loaded(),
+                            loaded -> LoadRules.decideSwitch(image, loaded, change));
             case Command.AdvanceResharding advance -> ReshardingRules.advance(image, advance);
             case Command.FinishResharding finish -> ReshardingRules.finish(image, finish);
             case Command.FixDimension(CollectionId id, int dimension) ->

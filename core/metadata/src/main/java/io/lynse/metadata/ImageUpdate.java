@@ -54,7 +54,10 @@ final class ImageUpdate {
                 editCollections().values().removeIf(old -> old.name().database().equals(database));
             }
             case MetadataRecord.CollectionDeclared(CollectionImage declared) -> {
-                editCollections().put(declared.name().toString(), declared);
+                // The switch of a load declares a hidden collection again, with another name.
+                editCollections().values().removeIf(old -> old.id().equals(declared.id()));
+                collections.put(declared.name().toString(), declared);
+                nextCollectionId = Math.max(nextCollectionId, declared.origin().value() + 1);
                 nextCollectionId = Math.max(nextCollectionId, declared.id().value() + 1);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) ->

@@ -6,6 +6,7 @@ import io.lynse.error.LynseException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -46,7 +47,7 @@ public record CollectionProperties(SortedMap<String, String> values) {
     /** The server sets this property while expired rows must stay restorable. */
     public static final String EXPIRY_HOLD = "expiry_hold";
 
-    /** Present while an uploaded snapshot is loaded, and after such a load was interrupted. */
+    /** Release 0.4.0 sets this property on a collection until its snapshot is fully loaded. */
     public static final String RESTORING = "restore_incomplete";
 
     public static final CollectionProperties NONE = of(Map.of());
@@ -85,6 +86,19 @@ public record CollectionProperties(SortedMap<String, String> values) {
 
     public boolean isEmpty() {
         return values.isEmpty();
+    }
+
+    /** Throws Unavailable if the collection with these properties is only partly loaded. */
+    public void requireComplete(CollectionName name) {
+        if (!values.containsKey(RESTORING)) return;
+        throw new LynseException(
+                new LynseError.Unavailable(
+                        "the collection "
+                                + name
+                                + " is incomplete, because its restore from a snapshot has not"
+                                + " finished; if the restore was interrupted, repeat it or delete"
+                                + " the collection",
+                        Duration.ofSeconds(5)));
     }
 
     /** Returns the size that counts against {@link #BYTES_MAX}. */

@@ -43,8 +43,11 @@ public final class FormatLevel {
     /** Also resharding, changes of the replication factor, and spreading a host's events. */
     public static final int RESHARDING = 9;
 
+    /** Also hidden collections, which a snapshot fills before they replace a collection. */
+    public static final int ATOMIC_LOADS = 10;
+
     /** The level of this build. */
-    public static final int LATEST = RESHARDING;
+    public static final int LATEST = ATOMIC_LOADS;
 
     private FormatLevel() {}
 }

@@ -5,12 +5,14 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.wire.v1.ChangeProperties;
 import io.lynse.wire.v1.CollectionProperty;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.DefineCollection;
+import io.lynse.wire.v1.EndLoad;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -26,7 +28,7 @@ public final class DefinitionWire {
         var create =
                 CreateCollection.newBuilder()
                         .setDatabase(name.database())
-                        .setCollection(name.collection())
+                        .setCollection(name.storedCollection())
                         .setDimension(spec.dimension())
                         .setElementType(Wire.elementType(spec.elementType()))
                         .setIndexMode(definition.indexMode().text())
@@ -42,7 +44,7 @@ public final class DefinitionWire {
     }
 
     public static CollectionName name(DefineCollection message) {
-        return new CollectionName(
+        return CollectionName.ofStored(
                 message.getCollection().getDatabase(), message.getCollection().getCollection());
     }
 
@@ -95,5 +97,19 @@ public final class DefinitionWire {
         var values = new TreeMap<String, String>();
         messages.forEach(each -> values.put(each.getKey(), each.getValue()));
         return new CollectionProperties(values);
+    }
+
+    public static EndLoad message(CollectionSwitch change) {
+        CollectionId replaced = change.replaced();
+        return EndLoad.newBuilder()
+                .setCollectionId(change.loaded().value())
+                .setReplacedId(replaced == null ? 0 : replaced.value())
+                .build();
+    }
+
+    public static CollectionSwitch collectionSwitch(EndLoad message) {
+        return new CollectionSwitch(
+                new CollectionId(message.getCollectionId()),
+                message.getReplacedId() == 0 ? null : new CollectionId(message.getReplacedId()));
     }
 }

@@ -175,6 +175,7 @@ public final class EntryWire {
 
     /** Returns the type of the entry that creates a collection without fields. */
     public static EntryType createCollectionType(CollectionName name) {
+        if (name.isHidden()) return EntryType.CREATE_HIDDEN_COLLECTION;
         return name.formatLevel() < FormatLevel.SCORERS
                 ? EntryType.CREATE_COLLECTION
                 : EntryType.CREATE_COLLECTION_V2;
@@ -189,6 +190,7 @@ public final class EntryWire {
 
     /** Returns the type of the entry that creates a collection together with its fields. */
     public static EntryType defineCollectionType(CollectionName name, List<VectorField> fields) {
+        if (name.isHidden()) return EntryType.DEFINE_HIDDEN_COLLECTION;
         return Math.max(name.formatLevel(), VectorField.formatLevel(fields)) < FormatLevel.SCORERS
                 ? EntryType.DEFINE_COLLECTION
                 : EntryType.DEFINE_COLLECTION_V2;

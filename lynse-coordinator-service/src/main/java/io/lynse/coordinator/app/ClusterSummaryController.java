@@ -64,7 +64,7 @@ final class ClusterSummaryController {
                         : GroupStatusJson.describe(
                                 image, health, authority.quorumHealth().hasQuorum());
         restores.summary().ifPresent(restore -> restore.addTo(data));
-        distribution.addTo(data, image.collections().size());
+        distribution.addTo(data, image.visibleCollections().size());
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         data.put("retention", logSettings.status().toJson());
         reshardings.addTo(data, image);

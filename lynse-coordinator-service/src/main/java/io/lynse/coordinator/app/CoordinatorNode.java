@@ -270,6 +270,7 @@ public class CoordinatorNode {
             PendingAlarms alarms,
             ClusterHealth health,
             FormatGate gate,
+            ImageUploader images,
             HttpApiSettings api,
             HybridClock clock) {
         var catalog = new CatalogLookup(authority);
@@ -284,7 +285,8 @@ public class CoordinatorNode {
                         alarms,
                         gate,
                         health::outdatedMetadataReason,
-                        CoordinatorNode::randomId),
+                        CoordinatorNode::randomId,
+                        images.hasStore() ? images::storeNow : null),
                 new WriteService(authority, groups, clock, CoordinatorNode::randomId),
                 groups,
                 gate,

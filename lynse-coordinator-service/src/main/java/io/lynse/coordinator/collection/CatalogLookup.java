@@ -92,6 +92,18 @@ public final class CatalogLookup {
      *     request
      */
     public <T> T withCollection(CollectionName name, Function<CollectionImage, T> request) {
+        return withDefinition(
+                name,
+                collection -> {
+                    collection.properties().requireComplete(name);
+                    return request.apply(collection);
+                });
+    }
+
+    /**
+     * Like {@link #withCollection}, for a request that also applies to an incomplete collection.
+     */
+    public <T> T withDefinition(CollectionName name, Function<CollectionImage, T> request) {
         while (true) {
             CollectionImage collection = require(name);
             try {

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -78,6 +79,7 @@ public final class CollectionService {
     private final CatalogLookup catalog;
     private final GroupCalls groups;
     private final SchemaCalls schema;
+    private final CollectionLoads loads;
     private final FormatGate gate;
     private final Function<ClusterImage, Optional<String>> outdatedReason;
     private final Supplier<byte[]> writeIds;
@@ -87,6 +89,7 @@ public final class CollectionService {
      *
      * @param outdatedReason returns a reason if an image is older than the data in the shard groups
      * @param writeIds supplies 16 random bytes
+     * @param storeImage uploads the cluster image, or is null without an object store
      */
     public CollectionService(
             MetadataAuthority authority,
@@ -96,7 +99,8 @@ public final class CollectionService {
             FailureReports failureReports,
             FormatGate gate,
             Function<ClusterImage, Optional<String>> outdatedReason,
-            Supplier<byte[]> writeIds) {
+            Supplier<byte[]> writeIds,
+            @Nullable Consumer<Deadline> storeImage) {
         this.outdatedReason = outdatedReason;
         this.authority = authority;
         this.commands = commands;
@@ -105,6 +109,11 @@ public final class CollectionService {
         this.gate = gate;
         this.schema = new SchemaCalls(groups, failureReports);
         this.writeIds = writeIds;
+        this.loads = new CollectionLoads(authority, commands, groups, schema, storeImage);
+    }
+
+    public CollectionLoads loads() {
+        return loads;
     }
 
     public void createDatabase(String database, boolean dropIfExists, Deadline deadline) {
@@ -161,6 +170,7 @@ public final class CollectionService {
         requireShards(spec, deadline);
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
+        loads.abandonAllOf(name, deadline);
         LeaseEpoch lease;
         try {
             // As in LynseDB, a collection that is created through a coordinator has an index from
@@ -201,6 +211,7 @@ public final class CollectionService {
         gate.requireEverywhere(
                 VectorField.formatLevel(definition.vectorFields()),
                 deadline.atMost(PROPOSAL_TIMEOUT));
+        loads.abandonAllOf(name, deadline);
         CollectionDefinition sized = WidthPolicy.withInitialShards(definition, authority.image());
         LeaderCommands.Result result = propose(new Command.DefineCollection(name, sized), deadline);
         CollectionImage declared =

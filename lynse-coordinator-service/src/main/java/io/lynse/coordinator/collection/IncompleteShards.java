@@ -35,7 +35,7 @@ public final class IncompleteShards {
     public static boolean isIncomplete(CollectionImage collection, CollectionAccess access) {
         if (!isSwitched(collection)) return false;
         if (!isFilled(access)) return true;
-        if (isLoaded(collection)) return access.equals(CollectionAccess.INITIAL);
+        if (collection.isLoaded()) return access.equals(CollectionAccess.INITIAL);
         // An abandoned switch leaves the target open, without the source's later writes.
         Resharding resharding = collection.resharding();
         return resharding != null
@@ -44,15 +44,10 @@ public final class IncompleteShards {
                 && access.version() < resharding.version();
     }
 
-    /** A snapshot has filled such a generation. A complete shard has a version above 0. */
-    private static boolean isLoaded(CollectionImage collection) {
-        return collection.id().value() < collection.origin().value();
-    }
-
     /** Returns whether a generation that precedes the current one has rows of this collection. */
     public static boolean isUsableSource(
             CollectionImage collection, CollectionId id, CollectionAccess access) {
-        return !isLoaded(collection)
+        return !collection.isLoaded()
                 && isFilled(access)
                 && (id.value() >= collection.origin().value() || access.version() > 0);
     }
@@ -63,7 +58,7 @@ public final class IncompleteShards {
         if (!isFilled(access)) return false;
         return id.equals(collection.id())
                 ? isIncomplete(collection, access)
-                : !isLoaded(collection) && !isUsableSource(collection, id, access);
+                : !collection.isLoaded() && !isUsableSource(collection, id, access);
     }
 
     /** Returns the groups whose shards of the current generation are incomplete. */
@@ -120,7 +115,7 @@ public final class IncompleteShards {
      */
     public static CollectionAccess duringRepair(
             CollectionImage collection, CollectionAccess access) {
-        if (isLoaded(collection)) return new CollectionAccess(Mode.RECEIVING, access.version());
+        if (collection.isLoaded()) return new CollectionAccess(Mode.RECEIVING, access.version());
         Resharding resharding = collection.resharding();
         long beforeSwitch =
                 resharding != null && resharding.isSwitched() ? resharding.version() - 1 : 1;

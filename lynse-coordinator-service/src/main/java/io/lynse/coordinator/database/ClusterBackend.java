@@ -57,7 +57,7 @@ public final class ClusterBackend {
                 new ClusterReads(catalog, reads),
                 new ClusterMaintenance(authority, catalog, collections, reads),
                 new ClusterVectorFields(
-                        catalog, collections, attachmentWrites, attachmentSearches, reads, gate),
+                        catalog, collections, attachmentWrites, attachmentSearches, reads),
                 new ClusterText(catalog, attachmentSearches),
                 new ClusterBlobs(catalog, attachmentWrites, pages),
                 new ClusterFilters(catalog, attachmentWrites, pages),

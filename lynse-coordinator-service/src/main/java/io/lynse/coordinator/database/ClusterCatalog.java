@@ -17,6 +17,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Deadline;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.ReadContext;
@@ -108,6 +109,21 @@ final class ClusterCatalog implements CatalogOperations {
     }
 
     @Override
+    public void switchCollection(CollectionSwitch change, Deadline deadline) {
+        collections.loads().switchCollection(change, deadline);
+    }
+
+    @Override
+    public void abandonLoad(CollectionName hidden, Deadline deadline) {
+        collections.loads().abandon(hidden, deadline);
+    }
+
+    @Override
+    public List<CollectionName> listLoads() {
+        return collections.loads().list();
+    }
+
+    @Override
     public void updateDescription(CollectionName name, String description, Deadline deadline) {
         catalog.withCollection(
                 name,
@@ -132,7 +148,7 @@ final class ClusterCatalog implements CatalogOperations {
     public void updateProperties(
             CollectionName name, Map<String, String> set, List<String> remove, Deadline deadline) {
         var change = new PropertyChange(CollectionProperties.of(set), remove);
-        catalog.withCollection(
+        catalog.withDefinition(
                 name,
                 collection -> {
                     collections.updateProperties(collection, change, deadline);

@@ -34,7 +34,7 @@ public final class ClusterInventory implements CollectionInventory {
 
     @Override
     public List<CollectionOverview> list(Deadline deadline) {
-        Collection<CollectionImage> collections = authority.image().collections().values();
+        Collection<CollectionImage> collections = authority.image().visibleCollections();
         List<ShardGroupId> ids =
                 collections.stream()
                         .flatMap(collection -> collection.table().groups().stream())

@@ -4,7 +4,6 @@ import io.lynse.backend.SearchOperations;
 import io.lynse.backend.VectorFieldOperations;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
-import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.search.AttachmentSearchService;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.write.AttachmentWriteService;
@@ -12,7 +11,6 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Query;
@@ -38,14 +36,8 @@ record ClusterVectorFields(
         CollectionService collections,
         AttachmentWriteService writes,
         AttachmentSearchService searches,
-        ReadService reads,
-        FormatGate gate)
+        ReadService reads)
         implements VectorFieldOperations {
-    @Override
-    public void requireSupport(Deadline deadline) {
-        gate.requireEverywhere(FormatLevel.ATTACHMENTS, deadline);
-    }
-
     @Override
     public List<VectorField> listVectorFields(CollectionName name) {
         return catalog.require(name).vectorFields();

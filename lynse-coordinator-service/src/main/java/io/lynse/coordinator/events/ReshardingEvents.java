@@ -24,9 +24,11 @@ final class ReshardingEvents {
     static List<ClusterEvent> between(ClusterImage before, ClusterImage after) {
         var events = new ArrayList<ClusterEvent>();
         for (CollectionImage collection : after.collections().values()) {
+            if (collection.keepsReplacedGeneration()) continue;
             CollectionImage old = before.collection(collection.name());
             boolean same = old != null && old.origin().equals(collection.origin());
-            Resharding previous = old != null && same ? old.resharding() : null;
+            Resharding previous =
+                    old != null && same && !old.keepsReplacedGeneration() ? old.resharding() : null;
             if (previous != null || collection.resharding() != null)
                 events.addAll(new ReshardingEvents(collection).since(previous));
         }

@@ -320,7 +320,7 @@ public final class StateDocument {
         long id = entry.get("collection_id").required("expected a whole number").integer(0L);
         return new CollectionImage(
                 new CollectionId(id),
-                new CollectionName(key.substring(0, slash), key.substring(slash + 1)),
+                CollectionName.ofStored(key.substring(0, slash), key.substring(slash + 1)),
                 entry.get("dim").integer(0),
                 elementType(entry.get("dtypes")),
                 entry.get("description").text(),

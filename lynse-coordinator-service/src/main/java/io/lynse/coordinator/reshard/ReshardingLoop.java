@@ -202,7 +202,9 @@ public final class ReshardingLoop implements AutoCloseable {
                     backedOff = true;
                     waitWhile(backoff(), wanted);
                 }
-                if (step instanceof Step.AwaitGracePeriod) {
+                // The writes to a generation that a load has replaced need no deduplication.
+                if (step instanceof Step.AwaitGracePeriod
+                        && !collection.keepsReplacedGeneration()) {
                     if (graceEnd == null) graceEnd = Deadline.after(GRACE_PERIOD);
                     waitWhile(graceEnd, () -> !graceEnded && wanted.getAsBoolean());
                 }
@@ -245,6 +247,7 @@ public final class ReshardingLoop implements AutoCloseable {
                 failures = 0;
                 costlyFailures = 0;
             }
+            if (collection.keepsReplacedGeneration()) return;
             log.atInfo()
                     .addKeyValue("collection", collection.name())
                     .addKeyValue("stage", next.stage())

@@ -50,8 +50,9 @@ public final class ReshardingOverview {
 
     /** Returns the collections that have a resharding. */
     public static List<CollectionImage> running(ClusterImage image) {
-        return image.collections().values().stream()
+        return image.visibleCollections().stream()
                 .filter(collection -> collection.resharding() != null)
+                .filter(collection -> !collection.keepsReplacedGeneration())
                 .toList();
     }
 
@@ -106,7 +107,7 @@ public final class ReshardingOverview {
     private List<Map<String, @Nullable Object>> suggestions(ClusterImage image) {
         int shardsMax = WidthPolicy.usefulShardsMax(image);
         List<CollectionImage> narrow =
-                image.collections().values().stream()
+                image.visibleCollections().stream()
                         .filter(collection -> WidthPolicy.isNarrow(collection, shardsMax))
                         .toList();
         Map<CollectionId, Long> counts = narrow.isEmpty() ? Map.of() : rowCounts.get();

@@ -4,6 +4,7 @@ import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
+import io.lynse.metadata.LoadRules;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.metadata.RestoredImage;
@@ -51,16 +52,16 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                     switch (cause) {
                         case NEWER_THAN_IMAGE ->
                                 "the writes to collection %s since it was created, resharded or"
-                                    + " replaced, because the stored metadata is older";
+                                        + " replaced, because the stored metadata is older";
                         case INCOMPLETE_SHARD ->
                                 "rows of any age of collection %s, because the checkpoint lacks its"
-                                    + " complete shard. The shard rejects requests until it is"
-                                    + " repaired";
+                                        + " complete shard. The shard rejects requests until it is"
+                                        + " repaired";
                         case NO_CHECKPOINT ->
                                 "all data of collection %s, because the group has no checkpoint";
                         case OLDER_CHECKPOINT ->
                                 "the writes to collection %s after the group's complete_until,"
-                                    + " because its newest checkpoint is not usable";
+                                        + " because its newest checkpoint is not usable";
                     };
             return "shard group " + group + ": " + what.formatted(collection);
         }
@@ -86,12 +87,17 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                     running == null ? OptionalLong.empty() : switchVersion(running, catalogs);
             if (version.isPresent())
                 image = RestoredImage.withSwitch(image, collection, version.getAsLong());
+            for (ShardGroupId group : collection.table().groups()) {
+                image =
+                        LoadRules.withLostSwitch(
+                                image, collection, catalogs.apply(group).accessOf(collection.id()));
+            }
         }
         var losses = new ArrayList<Loss>();
         for (ShardGroupId group : image.groups().keySet()) {
             losses.addAll(
                     checkpoints.containsKey(group)
-                            ? newerThanImage(image, group, catalogs.apply(group))
+                            ? newerThanImage(stored, group, catalogs.apply(group))
                             : ofGroup(image, group, Cause.NO_CHECKPOINT));
         }
         BiFunction<ShardGroupId, CollectionId, CollectionAccess> access =
@@ -139,7 +145,7 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
 
     /** Names every collection that has a shard in the group. */
     static List<Loss> ofGroup(ClusterImage image, ShardGroupId group, Cause cause) {
-        return image.collections().values().stream()
+        return image.visibleCollections().stream()
                 .filter(collection -> collection.table().groups().contains(group))
                 .map(collection -> new Loss(collection.name(), group, cause))
                 .toList();

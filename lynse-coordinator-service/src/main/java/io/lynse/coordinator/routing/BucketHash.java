@@ -35,8 +35,9 @@ public final class BucketHash {
     private final int bucketCount;
 
     public BucketHash(CollectionName name, int bucketCount) {
-        this.intPrefix = (name + "/int:").getBytes(StandardCharsets.UTF_8);
-        this.textPrefix = (name + "/str:").getBytes(StandardCharsets.UTF_8);
+        // The rows of a hidden collection must keep their buckets after its switch.
+        this.intPrefix = (name.visible() + "/int:").getBytes(StandardCharsets.UTF_8);
+        this.textPrefix = (name.visible() + "/str:").getBytes(StandardCharsets.UTF_8);
         this.bucketCount = bucketCount;
     }
 

@@ -30,7 +30,11 @@ public record GenerationWrite(CollectionImage collection, boolean keyed) {
      */
     public static GenerationWrite first(CollectionImage current, boolean keyed) {
         Resharding resharding = current.resharding();
-        boolean startsAtSource = keyed && resharding != null && resharding.isSwitched();
+        boolean startsAtSource =
+                keyed
+                        && resharding != null
+                        && resharding.isSwitched()
+                        && !current.keepsReplacedGeneration();
         return new GenerationWrite(
                 startsAtSource ? current.in(current.requireResharding().source()) : current, keyed);
     }

@@ -265,6 +265,14 @@ public final class OutgoingEntry {
 
     /** Creates an entry that creates the collection with its current settings. */
     public static OutgoingEntry create(CollectionImage collection) {
+        if (collection.name().isHidden()) {
+            // A group stores a hidden collection as another generation of the visible name.
+            return new OutgoingEntry(
+                    EntryType.SET_ACCESS,
+                    accessMessage(collection.id(), CollectionAccess.INITIAL)
+                            .setCreate(createMessage(collection))
+                            .build());
+        }
         return new OutgoingEntry(
                 EntryWire.createCollectionType(collection.name()), createMessage(collection));
     }
@@ -274,6 +282,8 @@ public final class OutgoingEntry {
      * mode, and the group needs {@link VectorField#formatLevel(java.util.List)}.
      */
     public static OutgoingEntry createWithFields(CollectionImage collection) {
+        // A load defines its fields with separate entries.
+        if (collection.name().isHidden()) return create(collection);
         var out = DefineCollection.newBuilder().setCollection(createMessage(collection));
         collection
                 .vectorFields()

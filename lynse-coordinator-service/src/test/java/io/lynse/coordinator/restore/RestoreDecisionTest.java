@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.reshard.ReshardImages;
 import io.lynse.coordinator.restore.RestoreDecision.Cause;
 import io.lynse.coordinator.restore.RestoreDecision.Loss;
+import io.lynse.metadata.BucketTable;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
+import io.lynse.model.ElementType;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
@@ -84,6 +89,36 @@ class RestoreDecisionTest {
     void aGroupWithoutACheckpointLosesItsCollections() {
         assertThat(RestoreDecision.of(created.image(), Map.of()).losses())
                 .containsExactly(new Loss(NAME, SG0, Cause.NO_CHECKPOINT));
+    }
+
+    @Test
+    void aLoadIsSwitchedOnlyIfACheckpointShowsItsSwitch() {
+        var hidden =
+                new CollectionImage(
+                        TARGET,
+                        new CollectionName("db", "rows", 7),
+                        4,
+                        ElementType.FLOAT32,
+                        null,
+                        null,
+                        CollectionImage.NO_PARAMETERS,
+                        BucketTable.striped(List.of(SG0, SG1), 2),
+                        0);
+        ClusterImage loading = created.image().apply(new MetadataRecord.CollectionDeclared(hidden));
+        CheckpointCatalog partial = catalog(Map.of(TARGET, CollectionAccess.INITIAL));
+        CheckpointCatalog loaded =
+                catalog(Map.of(SOURCE, CollectionAccess.INITIAL, TARGET, CollectionAccess.LOADED));
+        CheckpointCatalog switched = catalog(Map.of(TARGET, open));
+
+        assertThat(RestoreDecision.of(loading, Map.of(SG0, loaded, SG1, partial)))
+                .isEqualTo(new RestoreDecision(loading, List.of()));
+        RestoreDecision whole = RestoreDecision.of(loading, Map.of(SG0, loaded, SG1, switched));
+        assertThat(whole.image().visibleCollections())
+                .extracting(CollectionImage::id)
+                .containsExactly(TARGET);
+        assertThat(whole.losses()).isEmpty();
+        assertThat(RestoreDecision.of(loading, Map.of(SG0, switched, SG1, partial)).losses())
+                .containsExactly(new Loss(NAME, SG1, Cause.INCOMPLETE_SHARD));
     }
 
     private static RestoreDecision decide(

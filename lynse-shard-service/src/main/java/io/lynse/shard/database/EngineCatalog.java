@@ -12,6 +12,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Deadline;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.index.IndexParameters;
@@ -25,6 +26,7 @@ import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
+import io.lynse.wire.v1.EndLoad;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.UpdateCollection;
 
@@ -125,7 +127,7 @@ final class EngineCatalog implements CatalogOperations {
         var create =
                 CreateCollection.newBuilder()
                         .setDatabase(name.database())
-                        .setCollection(name.collection())
+                        .setCollection(name.storedCollection())
                         .setDimension(spec.dimension())
                         .setElementType(Wire.elementType(spec.elementType()));
         if (spec.description() != null) create.setDescription(spec.description());
@@ -189,6 +191,31 @@ final class EngineCatalog implements CatalogOperations {
                 EntryType.DROP_COLLECTION,
                 DropCollection.newBuilder().setCollectionId(existing.id().value()).build(),
                 deadline);
+    }
+
+    @Override
+    public void switchCollection(CollectionSwitch change, Deadline deadline) {
+        membership.requireStandalone();
+        entries.apply(EntryType.SWITCH_COLLECTION, DefinitionWire.message(change), deadline);
+    }
+
+    @Override
+    public void abandonLoad(CollectionName hidden, Deadline deadline) {
+        membership.requireStandalone();
+        CollectionInfo loaded = engine.catalog().find(hidden).orElse(null);
+        if (loaded == null) return;
+        entries.apply(
+                EntryType.ABANDON_LOAD,
+                EndLoad.newBuilder().setCollectionId(loaded.id().value()).build(),
+                deadline);
+    }
+
+    @Override
+    public List<CollectionName> listLoads() {
+        return engine.catalog().generations().stream()
+                .map(CollectionInfo::name)
+                .filter(CollectionName::isHidden)
+                .toList();
     }
 
     @Override
@@ -288,7 +315,15 @@ final class EngineCatalog implements CatalogOperations {
     }
 
     CollectionId collectionId(CollectionName name) {
-        return describeCollection(name).id();
+        return describeComplete(name).id();
+    }
+
+    /** Returns a collection whose contents may be read and written. */
+    CollectionInfo describeComplete(CollectionName name) {
+        Catalog catalog = engine.catalog();
+        CollectionInfo info = describe(catalog, name);
+        catalog.properties(info.id()).requireComplete(name);
+        return info;
     }
 
     private static void requireDatabase(Catalog catalog, String database) {

@@ -63,7 +63,7 @@ final class RowWrites implements WriteOperations {
             RequestMemory memory,
             Deadline deadline) {
         membership.requireStandalone();
-        CollectionInfo collection = catalog.describeCollection(name);
+        CollectionInfo collection = catalog.describeComplete(name);
         if (batch.count() == 0) return Ids.NONE;
         checkBatch(collection, batch);
         RequestId request =
@@ -157,7 +157,7 @@ final class RowWrites implements WriteOperations {
             RequestMemory memory,
             Deadline deadline) {
         membership.requireStandalone();
-        CollectionInfo collection = catalog.describeCollection(name);
+        CollectionInfo collection = catalog.describeComplete(name);
         if (change.ids().size() == 0) return 0;
         RowChange prepared =
                 RowChangePreparation.prepare(

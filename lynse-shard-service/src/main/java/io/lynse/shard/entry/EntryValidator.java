@@ -1,6 +1,7 @@
 package io.lynse.shard.entry;
 
 import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.engine.apply.VectorOperation.AbandonLoad;
 import io.lynse.engine.apply.VectorOperation.AttachVectors;
 import io.lynse.engine.apply.VectorOperation.ChangeAliases;
 import io.lynse.engine.apply.VectorOperation.ChangeProperties;
@@ -22,6 +23,7 @@ import io.lynse.engine.apply.VectorOperation.DropDatabase;
 import io.lynse.engine.apply.VectorOperation.Malformed;
 import io.lynse.engine.apply.VectorOperation.MarkRows;
 import io.lynse.engine.apply.VectorOperation.SetAccess;
+import io.lynse.engine.apply.VectorOperation.SwitchCollection;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
 import io.lynse.engine.apply.VectorOperation.WriteBlob;
 import io.lynse.engine.apply.VectorOperation.WriteRows;
@@ -139,6 +141,8 @@ public final class EntryValidator {
                     ChangeProperties _,
                     DefineVectorField _,
                     SetAccess _,
+                    SwitchCollection _,
+                    AbandonLoad _,
                     Compact _ -> {}
         }
     }

@@ -1,8 +1,10 @@
 package io.lynse.snapshots;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.CatalogOperations;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
@@ -34,10 +36,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/** Creates one collection from a verified source, in batches of bounded size. */
+/** Creates one hidden collection from a verified source, in batches of bounded size. */
 final class CollectionLoader {
     private static final Logger log = LoggerFactory.getLogger(CollectionLoader.class);
 
@@ -50,105 +51,66 @@ final class CollectionLoader {
     private final CollectionSource source;
     private final CollectionDefinition definition;
     private final Map<String, String> properties;
-    private final @Nullable RestoreTarget target;
+
     private final List<PortableRow> batch = new ArrayList<>();
     private long batchBytes;
 
     CollectionLoader(
             Backend backend, BackendCalls calls, CollectionName name, CollectionSource source) {
-        this(backend, calls, name, source, null);
-    }
-
-    /**
-     * Prepares a load.
-     *
-     * @param target if not null, the collection has {@link CollectionProperties#RESTORING} until it
-     *     is complete, and the load stops when another request deletes or re-creates it
-     */
-    CollectionLoader(
-            Backend backend,
-            BackendCalls calls,
-            CollectionName name,
-            CollectionSource source,
-            @Nullable RestoreTarget target) {
         this.backend = backend;
         this.calls = calls;
         this.name = name;
         this.source = source;
-        this.target = target;
+
         this.definition = source.definition();
         this.properties = new TreeMap<>(definition.properties().values());
         properties.remove(CollectionProperties.RESTORING);
     }
 
-    /** Replaces any collection with the same name. */
-    void load() {
+    /** Creates and fills the collection, and returns its id. */
+    CollectionId load() {
         IndexMode mode = definition.indexMode();
-        if (mode != null && source.rowCount() == 0 && !properties.isEmpty()) {
-            run((_, deadline) -> createEmpty(mode, deadline));
-            source.readBlobs(this::writeBlob);
-            if (target != null) setProperties();
-            return;
-        }
-        run((_, deadline) -> create(deadline));
+        // Only the creation can give an approximate index to a collection without rows.
+        IndexMode initialMode = source.rowCount() == 0 && !properties.isEmpty() ? mode : null;
+        CollectionId id = calls.get((_, deadline) -> create(initialMode, deadline)).id();
         for (VectorField field : definition.vectorFields()) {
-            run((_, deadline) -> backend.vectorFields().createVectorField(name, field, deadline));
+            calls.run(
+                    (_, deadline) ->
+                            backend.vectorFields().createVectorField(name, field, deadline));
         }
         source.readRows(this::add);
         flush();
         source.readBlobs(this::writeBlob);
-        if (mode != null) run((_, deadline) -> setIndex(mode, deadline));
-        // The properties come last, because they describe the complete collection.
-        if (target != null || !properties.isEmpty()) setProperties();
-    }
-
-    /** Runs a backend call, and checks the target before every attempt. */
-    private void run(BiConsumer<RequestMemory, Deadline> call) {
-        calls.run(
-                (memory, deadline) -> {
-                    if (target != null) target.requireUnchanged();
-                    call.accept(memory, deadline);
-                });
-    }
-
-    private void setProperties() {
-        List<String> remove = List.of(CollectionProperties.RESTORING);
-        run(
-                (_, deadline) ->
-                        backend.catalog().updateProperties(name, properties, remove, deadline));
-    }
-
-    private void create(Deadline deadline) {
-        if (target == null) {
-            CollectionInfo _ =
-                    backend.catalog().openCollection(name, definition.spec(), true, deadline);
-            return;
+        if (mode != null && initialMode == null)
+            calls.run((_, deadline) -> setIndex(mode, deadline));
+        if (!properties.isEmpty()) {
+            calls.run(
+                    (_, deadline) ->
+                            backend.catalog()
+                                    .updateProperties(name, properties, List.of(), deadline));
         }
-        target.replace(
+        calls.run((_, deadline) -> requireAllRows(deadline));
+        return id;
+    }
+
+    private CollectionInfo create(@Nullable IndexMode mode, Deadline deadline) {
+        CatalogOperations catalog = backend.catalog();
+        if (mode == null || catalog.collectionExists(name))
+            return catalog.openCollection(name, definition.spec(), false, deadline);
+        return catalog.createCollection(
+                name,
                 new io.lynse.model.CollectionDefinition(
-                        definition.spec(),
-                        IndexMode.DEFAULT,
-                        IndexParameters.NONE,
-                        List.of(),
-                        target.initialProperties()),
+                        definition.spec(), mode, definition.indexParameters(), List.of(), Map.of()),
                 deadline);
     }
 
-    /** Keeps an approximate index, which {@link #setIndex} cannot set without rows. */
-    private void createEmpty(IndexMode mode, Deadline deadline) {
-        var whole =
-                new io.lynse.model.CollectionDefinition(
-                        definition.spec(),
-                        mode,
-                        definition.indexParameters(),
-                        definition.vectorFields(),
-                        target == null ? properties : target.initialProperties());
-        if (target != null) {
-            target.replace(whole, deadline);
-            return;
-        }
-        backend.catalog().dropCollection(name, deadline);
-        CollectionInfo _ = backend.catalog().createCollection(name, whole, deadline);
+    /** A forced promotion or the restore of a group can lose rows during the load. */
+    private void requireAllRows(Deadline deadline) {
+        long rows = backend.reads().stats(name, false, BackendCalls.strong(), deadline).rows();
+        if (rows == source.rowCount()) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "%d of %d rows were stored".formatted(rows, source.rowCount())));
     }
 
     private void add(PortableRow row) {
@@ -176,7 +138,9 @@ final class CollectionLoader {
         }
         Ids deleted = ids(select(PortableRow::deleted));
         if (deleted.size() > 0) {
-            run((_, deadline) -> backend.writes().setDeleted(name, deleted, true, null, deadline));
+            calls.run(
+                    (_, deadline) ->
+                            backend.writes().setDeleted(name, deleted, true, null, deadline));
         }
         batch.clear();
         batchBytes = 0;
@@ -185,7 +149,7 @@ final class CollectionLoader {
     private void writeRows() {
         IdempotencyKey key = newKey();
         CollectionSpec spec = definition.spec();
-        run(
+        calls.run(
                 (memory, deadline) -> {
                     ByteBuffer data =
                             memory.allocate((long) batch.size() * definition.vectorBytes());
@@ -250,13 +214,13 @@ final class CollectionLoader {
     private void attach(AttachmentBatch attachments) {
         if (attachments.ids().size() == 0) return;
         IdempotencyKey key = newKey();
-        run(
+        calls.run(
                 (memory, deadline) ->
                         backend.vectorFields().attach(name, attachments, key, memory, deadline));
     }
 
     private void writeBlob(String key, byte[] content) {
-        run(
+        calls.run(
                 (memory, deadline) ->
                         backend.blobs()
                                 .writeBlob(name, key, ByteBuffer.wrap(content), memory, deadline));

@@ -23,7 +23,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -44,22 +43,10 @@ public final class LocalSnapshotFiles implements SnapshotFileStore {
 
     /** Writes a snapshot of a collection. */
     public SnapshotFile create(CollectionName collection) {
-        return write(
-                collection, (target, more) -> service.snapshotCollection(collection, target, more));
-    }
-
-    /** Like {@link #create}, as a step of a restore that is already admitted. */
-    SnapshotFile saveBeforeRestore(CollectionName collection) {
-        return write(
-                collection, (target, more) -> service.saveBeforeRestore(collection, target, more));
-    }
-
-    private SnapshotFile write(
-            CollectionName collection,
-            BiConsumer<SnapshotLocation, StagedDirectory.Content> writer) {
         SnapshotFileName name = SnapshotFileName.ofSnapshot(collection.collection());
         Path path = directory(collection).resolve(name.toString());
-        writer.accept(
+        service.snapshotCollection(
+                collection,
                 location(collection, name),
                 staged -> writeChecksum(staged, checksum(staged.path())));
         try {
@@ -124,11 +111,11 @@ public final class LocalSnapshotFiles implements SnapshotFileStore {
      * @param source the collection that the file is stored for
      */
     public void restore(CollectionName target, CollectionName source, SnapshotFileName name) {
-        service.replaceCollection(target, files(source, name), this);
+        service.replaceCollection(target, files(source, name));
     }
 
     /** Returns a stored snapshot for reading. */
-    SnapshotLocation files(CollectionName collection, SnapshotFileName name) {
+    private SnapshotLocation files(CollectionName collection, SnapshotFileName name) {
         return confined(
                 directory(collection).resolve(name.toString()),
                 name.isUpload() ? "file" : name.toString());

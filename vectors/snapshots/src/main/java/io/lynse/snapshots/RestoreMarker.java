@@ -3,28 +3,28 @@ package io.lynse.snapshots;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.AliasAction;
+import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
-import io.lynse.model.index.IndexMode;
-import io.lynse.model.index.IndexParameters;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * An empty collection that exists while a restore or an import is incomplete. It is stored and
- * replicated like the restored data, so a crash cannot leave a partial collection unmarked.
+ * An empty collection that exists while a database restore switches its collections. It blocks
+ * snapshots and exports.
  *
- * <p>A marker blocks snapshots and exports, unless a {@link CollectionReplacement} has created it.
- * A replacement marks the incomplete collection itself, so its marker only preserves the aliases.
+ * <p>Releases up to 0.4.0 also left markers of single collections, which the next load removes.
+ * Such a marker blocks nothing if it only preserves the aliases of the collection.
  */
 public final class RestoreMarker {
     /** The property with the aliases that a replacement must create again. */
-    static final String ALIASES = "aliases";
+    private static final String ALIASES = "aliases";
 
     /** The property of a marker that does not block snapshots. */
     private static final String REPLACEMENT = "replacement";
@@ -80,26 +80,27 @@ public final class RestoreMarker {
         return exists() && !catalog.properties(name).containsKey(REPLACEMENT);
     }
 
-    /** Creates a marker that blocks snapshots, or makes the existing marker block them. */
     void create(Deadline deadline) {
         requireNameAvailable();
         CollectionInfo _ = catalog.openCollection(name, SPEC, false, deadline);
-        if (!blocksSnapshots())
-            catalog.updateProperties(name, Map.of(), List.of(REPLACEMENT), deadline);
     }
 
-    /** Creates a marker that does not block snapshots. An existing marker stays as it is. */
-    void createForReplacement(Deadline deadline) {
-        requireNameAvailable();
-        if (exists()) return;
-        var definition =
-                new io.lynse.model.CollectionDefinition(
-                        SPEC,
-                        IndexMode.DEFAULT,
-                        IndexParameters.NONE,
-                        List.of(),
-                        Map.of(REPLACEMENT, "true"));
-        CollectionInfo _ = catalog.createCollection(name, definition, deadline);
+    /**
+     * Creates the aliases that the marker of a collection has preserved, and removes the marker.
+     */
+    void restoreAliasesAndRemove(CollectionName target, Deadline deadline) {
+        if (!exists()) return;
+        Map<String, String> existing = catalog.listAliases(name.database());
+        for (String alias : catalog.properties(name).getOrDefault(ALIASES, "").split("/", -1)) {
+            // A client may have given the name another use.
+            if (alias.isEmpty()
+                    || existing.containsKey(alias)
+                    || catalog.collectionExists(new CollectionName(name.database(), alias)))
+                continue;
+            var create = new AliasAction.Create(alias, target.collection());
+            catalog.changeAliases(new AliasChange(name.database(), List.of(create)), deadline);
+        }
+        remove(deadline);
     }
 
     private void requireNameAvailable() {

@@ -166,11 +166,6 @@ final class SnapshotDataFile implements CollectionSource {
         return member.definition();
     }
 
-    /** Returns whether a row lacks the main vector, or has named sparse vectors or multivectors. */
-    boolean hasExtendedRows() {
-        return member.extendedRows();
-    }
-
     @Override
     public long rowCount() {
         return member.rows();

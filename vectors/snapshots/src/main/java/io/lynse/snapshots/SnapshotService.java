@@ -10,26 +10,19 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Writes and loads snapshots and exports. A load verifies its whole source before it changes
- * anything. If it fails later, it drops what it has created.
+ * anything. It then runs a {@link CollectionReplacement}.
  */
 public final class SnapshotService {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotService.class);
-
     private final Backend backend;
     private final CatalogOperations catalog;
     private final CatalogOperations markers;
@@ -72,20 +65,7 @@ public final class SnapshotService {
     void snapshotCollection(
             CollectionName name, SnapshotLocation target, StagedDirectory.Content more) {
         requireComplete(name);
-        write(
-                target,
-                snapshot(SnapshotManifest.COLLECTION, List.of(name), this::requireComplete, more));
-    }
-
-    /**
-     * Writes a snapshot within the admission slot of a restore, and ignores the collection's
-     * marker.
-     */
-    void saveBeforeRestore(
-            CollectionName name, SnapshotLocation target, StagedDirectory.Content more) {
-        StagedDirectory.write(
-                target,
-                snapshot(SnapshotManifest.COLLECTION, List.of(name), this::requireReadable, more));
+        write(target, snapshot(SnapshotManifest.COLLECTION, List.of(name), more));
     }
 
     public void snapshotDatabase(String database, SnapshotLocation target) {
@@ -101,7 +81,7 @@ public final class SnapshotService {
                 info -> RestoreMarker.isMarker(info) && markerNames.contains(info.name()));
         List<CollectionName> names = collections.stream().map(CollectionInfo::name).toList();
         collections.forEach(RestoreMarker::requireComplete);
-        write(target, snapshot(SnapshotManifest.DATABASE, names, this::requireComplete, _ -> {}));
+        write(target, snapshot(SnapshotManifest.DATABASE, names, _ -> {}));
     }
 
     /** Returns the aliases of a database, which its snapshot does not contain. */
@@ -110,15 +90,12 @@ public final class SnapshotService {
     }
 
     private StagedDirectory.Content snapshot(
-            String kind,
-            List<CollectionName> names,
-            Consumer<CollectionName> check,
-            StagedDirectory.Content more) {
+            String kind, List<CollectionName> names, StagedDirectory.Content more) {
         return directory -> {
             var members = new ArrayList<SnapshotManifest.Member>();
             for (CollectionName name : names) {
                 String file = "collection-" + members.size() + ".data";
-                members.add(SnapshotDataFile.write(open(name, check), directory, file));
+                members.add(SnapshotDataFile.write(open(name), directory, file));
             }
             new SnapshotManifest(kind, members).write(directory);
             more.writeTo(directory);
@@ -127,9 +104,7 @@ public final class SnapshotService {
 
     public void exportCollection(CollectionName name, SnapshotLocation target) {
         requireComplete(name);
-        write(
-                target,
-                directory -> ExportFiles.write(open(name, this::requireComplete), directory, json));
+        write(target, directory -> ExportFiles.write(open(name), directory, json));
     }
 
     private void write(SnapshotLocation target, StagedDirectory.Content content) {
@@ -137,21 +112,17 @@ public final class SnapshotService {
     }
 
     /** Checks twice, because a restore can end or start while the collection is opened. */
-    private LiveCollection open(CollectionName name, Consumer<CollectionName> check) {
-        check.accept(name);
+    private LiveCollection open(CollectionName name) {
+        requireComplete(name);
         var collection = new LiveCollection(backend, calls, name);
-        check.accept(name);
+        requireComplete(name);
         return collection;
     }
 
     private void requireComplete(CollectionName name) {
-        requireReadable(name);
-        RestoreMarker.ofCollection(markers, name).requireNotBlocking();
-    }
 
-    /** Like {@link #requireComplete}, but ignores the collection's own marker. */
-    private void requireReadable(CollectionName name) {
         RestoreMarker.requireComplete(catalog.describeCollection(name));
+        RestoreMarker.ofCollection(markers, name).requireNotBlocking();
         RestoreMarker.ofDatabase(markers, name.database()).requireNotBlocking();
         if (!catalog.properties(name).containsKey(CollectionProperties.RESTORING)) return;
         throw new LynseException(
@@ -167,21 +138,23 @@ public final class SnapshotService {
         loadCollection(name, from, overwrite, () -> collectionOf(from));
     }
 
-    static SnapshotDataFile collectionOf(SnapshotLocation from) {
+    private static SnapshotDataFile collectionOf(SnapshotLocation from) {
         return new SnapshotDataFile(
                 from,
                 SnapshotManifest.read(from, SnapshotManifest.COLLECTION).collections().getFirst());
     }
 
     /** Verifies a snapshot, and loads it with a {@link CollectionReplacement}. */
-    void replaceCollection(CollectionName name, SnapshotLocation from, LocalSnapshotFiles files) {
+    void replaceCollection(CollectionName name, SnapshotLocation from) {
         admission.runExclusively(
                 name.toString(),
                 () -> {
                     CollectionSource source = collectionOf(from);
                     verify(name, source, from);
-                    requireReplaceable(name, true);
-                    new CollectionReplacement(backend, markers, calls, files, name).run(source);
+                    requireLoadSupport();
+                    if (!markers.databaseExists(name.database()))
+                        markers.createDatabase(name.database(), false, calls.deadline());
+                    replace(name, source, true);
                 });
     }
 
@@ -200,26 +173,29 @@ public final class SnapshotService {
                     requireDatabase(name.database());
                     from.requireDirectory();
                     requireReplaceable(name, overwrite);
-                    requireNameSupport(name);
+
                     CollectionSource source = files.get();
                     verify(name, source, from);
-                    requireReplaceable(name, overwrite); // verification can take minutes
-                    RestoreMarker marker = RestoreMarker.ofCollection(markers, name);
-                    marker.create(calls.deadline());
-                    try {
-                        new CollectionLoader(backend, calls, name, source).load();
-                    } catch (RuntimeException failed) {
-                        throw rollBack(
-                                "collection " + name,
-                                marker,
-                                failed,
-                                () -> {
-                                    catalog.dropCollection(name, calls.deadline());
-                                    marker.remove(calls.deadline());
-                                });
-                    }
-                    finish(marker);
+                    requireLoadSupport();
+                    replace(name, source, overwrite);
                 });
+    }
+
+    private void replace(CollectionName name, CollectionSource source, boolean overwrite) {
+        var replacement = new CollectionReplacement(backend, markers, calls, name);
+        // The switch detects every creation that this check misses.
+        requireReplaceable(name, overwrite);
+        replacement.load(source);
+        replacement.commit();
+        RestoreMarker marker = RestoreMarker.ofCollection(markers, name);
+        try {
+            calls.run((_, deadline) -> marker.restoreAliasesAndRemove(name, deadline));
+        } catch (LynseException failed) {
+            throw failed.afterCompletedStep(
+                    "the data is complete; if the marker collection "
+                            + marker.name()
+                            + " exists, create the aliases that it lists and drop it");
+        }
     }
 
     public void restoreDatabase(String database, SnapshotLocation from, boolean overwrite) {
@@ -235,50 +211,12 @@ public final class SnapshotService {
                                 new CollectionName(database, member.name()),
                                 new SnapshotDataFile(from, member));
                     }
-                    sources.keySet().forEach(this::requireNameSupport);
+
                     sources.forEach((name, source) -> verify(name, source, from));
                     requireReplaceable(database, overwrite);
-                    replaceDatabase(database, sources);
+                    requireLoadSupport();
+                    new DatabaseReplacement(backend, markers, calls, database).run(sources);
                 });
-    }
-
-    private void replaceDatabase(String database, Map<CollectionName, CollectionSource> sources) {
-        RestoreMarker marker = RestoreMarker.ofDatabase(catalog, database);
-        if (sources.containsKey(marker.name())) {
-            throw SnapshotRoot.invalid(
-                    "snapshot_path",
-                    "the snapshot has a collection with the reserved name "
-                            + marker.name().collection());
-        }
-        // The database is emptied and not dropped, so that the marker precedes every change.
-        catalog.createDatabase(database, false, calls.deadline());
-        marker.create(calls.deadline());
-        try {
-            for (CollectionInfo old : catalog.listCollections(database)) {
-                if (old.name().equals(marker.name())) continue;
-                calls.run((_, deadline) -> catalog.dropCollection(old.name(), deadline));
-            }
-            sources.forEach(
-                    (name, source) -> new CollectionLoader(backend, calls, name, source).load());
-        } catch (RuntimeException failed) {
-            throw rollBack(
-                    "database " + database,
-                    marker,
-                    failed,
-                    () -> catalog.dropDatabase(database, calls.deadline()));
-        }
-        finish(marker);
-    }
-
-    private void finish(RestoreMarker marker) {
-        try {
-            calls.run((_, deadline) -> marker.remove(deadline));
-        } catch (LynseException failed) {
-            throw failed.afterCompletedStep(
-                    "the data is complete, but the marker collection "
-                            + marker.name()
-                            + " must still be dropped");
-        }
     }
 
     private void verify(CollectionName name, CollectionSource source, SnapshotLocation from) {
@@ -299,22 +237,11 @@ public final class SnapshotService {
                 "max_collection_vector_bytes",
                 settings.vectorBytesMax());
         source.verify(calls);
-        // The load would detect an outdated node only after it has dropped the target.
-        if (source instanceof SnapshotDataFile) {
-            backend.vectorFields().requireSupport(calls.deadline());
-        }
-        if (source.definition().hasMultivectorFields())
-            catalog.requireFormatLevel(FormatLevel.SCORERS, calls.deadline());
-        // Extended rows need the same format level as properties.
-        if (!source.definition().properties().isEmpty()
-                || (source instanceof SnapshotDataFile data && data.hasExtendedRows()))
-            catalog.requirePropertySupport(calls.deadline());
     }
 
-    /** The load would detect an outdated node only after it has dropped the target. */
-    private void requireNameSupport(CollectionName name) {
-        if (name.formatLevel() > FormatLevel.VECTORS)
-            catalog.requireFormatLevel(name.formatLevel(), calls.deadline());
+    /** The level prevents a downgrade, so it is raised only for a verified source. */
+    private void requireLoadSupport() {
+        catalog.requireFormatLevel(FormatLevel.ATOMIC_LOADS, calls.deadline());
     }
 
     private static void requireWithin(
@@ -324,36 +251,6 @@ public final class SnapshotService {
                     "collection %s %d would exceed server %s %d"
                             .formatted(what, value, limit, max));
         }
-    }
-
-    /** Drops the partial data, and returns an error that says what remains. */
-    private static LynseException rollBack(
-            String target, RestoreMarker marker, RuntimeException cause, Runnable drop) {
-        String outcome =
-                "It was dropped, including any data that it had before. Repeat the request.";
-        try {
-            drop.run();
-        } catch (RuntimeException dropFailed) {
-            cause.addSuppressed(dropFailed);
-            outcome =
-                    "It is incomplete and could not be dropped, as the collection %s shows. Repeat the request with overwrite."
-                            .formatted(marker.name());
-        }
-        log.atWarn().addKeyValue("target", target).setCause(cause).log("restore or import failed");
-        // Errors such as InvalidArgument and Unavailable promise that nothing was changed.
-        if (!(cause instanceof LynseException failed)
-                || failed.error() instanceof LynseError.Internal) {
-            return new LynseException(
-                    new LynseError.Internal(
-                            "loading %s failed with an internal error. %s"
-                                    .formatted(target, outcome)),
-                    cause);
-        }
-        return new LynseException(
-                new LynseError.Conflict(
-                        "loading %s failed (%s). %s"
-                                .formatted(target, cause.getMessage(), outcome)),
-                cause);
     }
 
     private void requireDatabase(String database) {

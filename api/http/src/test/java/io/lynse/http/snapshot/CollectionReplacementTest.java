@@ -92,7 +92,7 @@ class CollectionReplacementTest {
     }
 
     @Test
-    void aStaleMarkerNeitherBlocksSnapshotsNorPreventsTheSave() {
+    void aStaleMarkerBlocksNoSnapshot() {
         interruptRestore();
         recreate(TARGET, "healthy");
 
@@ -102,6 +102,7 @@ class CollectionReplacementTest {
         assertConflict(this::restore);
 
         assertThat(keys(TARGET)).containsExactly("healthy");
+        restore();
         assertThat(data.collectionExists(MARKER)).isFalse();
         service.restoreDatabase("copy", location("all"), false);
         assertThat(data.listCollections("copy")).hasSize(2);
@@ -110,10 +111,8 @@ class CollectionReplacementTest {
     @Test
     void anInterruptedNativeRestoreStaysMarked() {
         interruptRestore();
-        service.snapshotCollection(SOURCE, location("native"));
-        before.put("writeBlob", CollectionReplacementTest::fail);
-        before.put("dropCollection", CollectionReplacementTest::fail);
-        assertConflict(() -> service.restoreCollection(TARGET, location("native"), true));
+        propertiesOf(MARKER).clear();
+        propertiesOf(TARGET).clear();
         assertConflict(() -> files.create(TARGET));
 
         before.put("writeBlob", CollectionReplacementTest::fail);
@@ -129,8 +128,7 @@ class CollectionReplacementTest {
         assertConflict(this::restore);
 
         assertThat(data.collectionExists(TARGET)).isFalse();
-        assertThat(files.list(TARGET)).hasSize(1);
-        assertConflict(() -> service.snapshotDatabase("db", location("all")));
+        assertThat(data.listLoads()).isEmpty();
     }
 
     @Test
@@ -143,49 +141,45 @@ class CollectionReplacementTest {
     }
 
     @Test
-    void aCollectionThatIsRecreatedAfterTheSaveIsNotDropped() {
-        after.put("createCollection", () -> recreate(TARGET, "new"));
+    void theOldContentsAreServedUntilTheSwitch() {
+        after.put("writeBlob", () -> assertThat(keys(TARGET)).containsExactly("old"));
 
-        assertConflict(this::restore);
+        restore();
 
-        assertThat(keys(TARGET)).containsExactly("new");
+        assertThat(after).isEmpty();
+        assertThat(keys(TARGET)).containsExactly("a", "b");
     }
 
     @Test
-    void aCreationWithALostResponseIsRolledBack() {
-        after.put(
-                "dropCollection",
-                () -> after.put("createCollection", CollectionReplacementTest::fail));
+    void aFailedLoadKeepsTheWritesThatArrivedMeanwhile() {
+        for (String step : List.of("writeBlob", "openCollection", "switchCollection")) {
+            recreate(TARGET, "old");
+            before.put(
+                    step,
+                    () -> {
+                        write(TARGET, "recent");
+                        fail();
+                    });
 
-        assertConflict(this::restore);
+            assertConflict(this::restore);
 
-        assertThat(keys(TARGET)).containsExactly("old");
-        assertThat(propertiesOf(TARGET)).isEmpty();
+            assertThat(keys(TARGET)).containsExactly("old", "recent");
+            assertThat(data.listLoads()).isEmpty();
+        }
     }
 
     @Test
-    void aDropWithALostResponseIsRolledBack() {
-        after.put("dropCollection", CollectionReplacementTest::fail);
+    void aSwitchWithALostResponseIsNotReportedAsUnchanged() {
+        after.put("switchCollection", CollectionReplacementTest::fail);
 
-        assertConflict(this::restore);
+        assertThatThrownBy(this::restore)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error())
+                                        .isInstanceOf(LynseError.OutcomeUnknown.class));
 
-        assertThat(keys(TARGET)).containsExactly("old");
-    }
-
-    @Test
-    void aFailedDropKeepsTheWritesSinceTheSave() {
-        before.put(
-                "dropCollection",
-                () -> {
-                    write(TARGET, "recent");
-                    fail();
-                });
-
-        assertConflict(this::restore);
-
-        assertThat(keys(TARGET)).containsExactly("old", "recent");
-        assertThat(data.collectionExists(MARKER)).isFalse();
-        assertThat(files.list(TARGET)).isEmpty();
+        assertThat(keys(TARGET)).containsExactly("a", "b");
     }
 
     @Test
@@ -205,7 +199,6 @@ class CollectionReplacementTest {
         assertConflict(() -> service.snapshotDatabase("db", location("all")));
         restore();
         assertThat(keys(TARGET)).containsExactly("a", "b");
-        assertThat(files.list(TARGET)).hasSize(1);
     }
 
     @Test
@@ -227,17 +220,13 @@ class CollectionReplacementTest {
         files.restore(TARGET, SOURCE, file);
     }
 
-    /** Leaves the state of a crash during the load. */
+    /** Creates the state that release 0.4.0 left after a crash during the load. */
     private void interruptRestore() {
-        before.put(
-                "writeBlob",
-                () -> {
-                    before.put("dropCollection", CollectionReplacementTest::fail);
-                    fail();
-                });
-        assertConflict(this::restore);
-        assertThat(data.collectionExists(MARKER)).isTrue();
-        assertThat(propertiesOf(TARGET)).containsKey(CollectionProperties.RESTORING);
+        String description = "A restore or import is running or was interrupted";
+        data.openCollection(
+                MARKER, new CollectionSpec(0, ElementType.FLOAT32, description), false, DEADLINE);
+        propertiesOf(MARKER).put("replacement", "true");
+        propertiesOf(TARGET).put(CollectionProperties.RESTORING, "true");
     }
 
     private void whileSnapshotsRun(int count, Runnable action) {

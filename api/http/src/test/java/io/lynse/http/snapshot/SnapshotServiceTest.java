@@ -255,7 +255,13 @@ class SnapshotServiceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"openCollection,2", "setIndex,1", "dropCollection,1"})
+    @CsvSource({
+        "openCollection,1",
+        "openCollection,2",
+        "switchCollection,1",
+        "setIndex,1",
+        "dropCollection,1"
+    })
     void transientErrorOfASchemaChangeDoesNotDropTheTarget(String method, int failingCall) {
         List<Object> before = content(SOURCE);
         service.snapshotDatabase("db", snapshot("a"));
@@ -304,7 +310,7 @@ class SnapshotServiceTest {
         service.snapshotCollection(SOURCE, snapshot("a"));
         List<Object> before = content(SOURCE);
         hooks.put(
-                "requireSupport",
+                "requireFormatLevel",
                 () -> fail(new LynseError.Unavailable("upgrade that node", Duration.ZERO)));
         assertFails(
                 () -> service.restoreCollection(SOURCE, snapshot("a"), true),
@@ -320,28 +326,30 @@ class SnapshotServiceTest {
         assertFails(
                 () -> service.restoreCollection(COPY, snapshot("a"), false),
                 LynseError.Conflict.class,
-                "was dropped");
+                "did not change");
+        assertThat(data.listLoads()).isEmpty();
         assertThat(collections("db")).containsExactly("source");
     }
 
     @Test
-    void partialCollectionThatRemainsIsMarked() {
+    void failedLoadsKeepTheExistingCollection() {
         service.snapshotCollection(SOURCE, snapshot("a"));
-        hooks.put("writeBlob", () -> fail(new LynseError.Internal("disk failure")));
-        hooks.put("dropCollection", () -> fail(new LynseError.Internal("disk failure")));
-        assertFails(
-                () -> service.restoreCollection(COPY, snapshot("a"), false),
-                LynseError.Internal.class,
-                "incomplete");
-        assertThat(collections("db")).contains("copy-restore-incomplete");
-        assertFails(
-                () -> service.snapshotCollection(COPY, snapshot("b")),
-                LynseError.Conflict.class,
-                "interrupted");
+        service.snapshotDatabase("db", snapshot("all"));
+        service.exportCollection(SOURCE, export());
+        add(RowId.of(1000), 0);
+        List<Object> before = content(SOURCE);
+        hooks.put("write", () -> fail(new LynseError.Internal("disk failure")));
+        hooks.put("abandonLoad", () -> fail(new LynseError.Internal("disk failure")));
 
-        hooks.clear();
-        service.restoreCollection(COPY, snapshot("a"), true);
-        assertThat(collections("db")).containsExactly("copy", "source");
+        for (ThrowingCallable load :
+                List.<ThrowingCallable>of(
+                        () -> service.restoreCollection(SOURCE, snapshot("a"), true),
+                        () -> service.importCollection(SOURCE, export(), true),
+                        () -> service.restoreDatabase("db", snapshot("all"), true))) {
+            assertFails(load, LynseError.Internal.class, "failed");
+            assertThat(collections("db")).containsExactly("source");
+            assertThat(content(SOURCE)).isEqualTo(before);
+        }
     }
 
     @Test

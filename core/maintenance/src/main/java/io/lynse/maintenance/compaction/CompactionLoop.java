@@ -26,13 +26,15 @@ import java.util.stream.Collectors;
 /**
  * Periodically applies {@link CompactionPolicy} to the collections that have the property {@code
  * auto_compact}. It compacts one collection at a time, and does not read other collections. Each
- * round begins with {@link RowExpiry}, which can pause the compaction of a collection.
+ * round begins with {@link RowExpiry}, which can pause the compaction of a collection. The loop
+ * also removes the hidden collections of interrupted loads.
  */
 public final class CompactionLoop implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CompactionLoop.class);
 
     private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(1);
 
     /** The work that precedes the compactions of a round. */
@@ -63,7 +65,7 @@ public final class CompactionLoop implements AutoCloseable {
      * Creates the loop.
      *
      * @param mayCompact returns true only on a standalone node or the leading coordinator, and not
-     *     during a snapshot, which a compaction would make fail
+     *     during a load or a snapshot, which a compaction would make fail
      */
     public CompactionLoop(
             CatalogOperations catalog,
@@ -90,11 +92,28 @@ public final class CompactionLoop implements AutoCloseable {
 
     private void runOnce() {
         try {
+            abandonInterruptedLoads();
             runRound(System.nanoTime());
         } catch (LynseException dropped) {
             log.atDebug()
                     .addKeyValue("reason", dropped.getMessage())
                     .log("automatic compaction could not list the collections");
+        }
+    }
+
+    private void abandonInterruptedLoads() {
+        for (CollectionName hidden : catalog.listLoads()) {
+            // The listing precedes this check, so no running load owns a listed collection.
+            if (task.isClosed() || !mayCompact.getAsBoolean()) return;
+            try {
+                catalog.abandonLoad(hidden, Deadline.after(CLEANUP_TIMEOUT));
+                log.atInfo().addKeyValue("collection", hidden).log("interrupted load cleaned up");
+            } catch (LynseException failed) {
+                log.atDebug()
+                        .addKeyValue("collection", hidden)
+                        .addKeyValue("reason", failed.getMessage())
+                        .log("cleanup of an interrupted load failed");
+            }
         }
     }
 

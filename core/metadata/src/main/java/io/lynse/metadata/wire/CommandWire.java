@@ -50,7 +50,7 @@ public final class CommandWire {
             case Command.DropCollection(var name) ->
                     out.getDropCollectionBuilder()
                             .setDatabase(name.database())
-                            .setCollection(name.collection());
+                            .setCollection(name.storedCollection());
             case Command.FixDimension(var id, int dimension) ->
                     out.getFixDimensionBuilder()
                             .setCollectionId(id.value())
@@ -70,6 +70,8 @@ public final class CommandWire {
                             .setField(field)
                             .setMode(mode.text())
                             .setParameters(IndexWire.message(parameters));
+            case Command.SwitchCollection(var change) ->
+                    out.setSwitchCollection(DefinitionWire.message(change));
             case Command.ChangeAliases(var change) ->
                     out.setChangeAliases(AliasWire.message(change));
             case Command.DefineCollection(var name, var definition) ->
@@ -185,7 +187,7 @@ public final class CommandWire {
             case DECLARE_COLLECTION -> declare(message.getDeclareCollection());
             case DROP_COLLECTION ->
                     new Command.DropCollection(
-                            new CollectionName(
+                            CollectionName.ofStored(
                                     message.getDropCollection().getDatabase(),
                                     message.getDropCollection().getCollection()));
             case FIX_DIMENSION ->
@@ -212,6 +214,9 @@ public final class CommandWire {
                         mode,
                         IndexWire.parameters(mode, set.getParameters()));
             }
+            case SWITCH_COLLECTION ->
+                    new Command.SwitchCollection(
+                            DefinitionWire.collectionSwitch(message.getSwitchCollection()));
             case CHANGE_ALIASES ->
                     new Command.ChangeAliases(AliasWire.change(message.getChangeAliases()));
             case DEFINE_COLLECTION ->
@@ -370,7 +375,7 @@ public final class CommandWire {
         var out =
                 MetadataCommand.DeclareCollection.newBuilder()
                         .setDatabase(declare.name().database())
-                        .setCollection(declare.name().collection())
+                        .setCollection(declare.name().storedCollection())
                         .setDimension(spec.dimension())
                         .setShards(spec.shards())
                         .setElementType(Wire.elementType(spec.elementType()));
@@ -381,7 +386,7 @@ public final class CommandWire {
 
     private static Command declare(MetadataCommand.DeclareCollection message) {
         return new Command.DeclareCollection(
-                new CollectionName(message.getDatabase(), message.getCollection()),
+                CollectionName.ofStored(message.getDatabase(), message.getCollection()),
                 new CollectionSpec(
                         message.getDimension(),
                         Wire.elementType(message.getElementType()),

@@ -162,7 +162,7 @@ public final class ImageWire {
                 MetadataCollection.newBuilder()
                         .setId(collection.id().value())
                         .setDatabase(collection.name().database())
-                        .setCollection(collection.name().collection())
+                        .setCollection(collection.name().storedCollection())
                         .setDimension(collection.dimension())
                         .setElementType(Wire.elementType(collection.elementType()))
                         .setIndexParametersJson(collection.indexParameters())
@@ -185,7 +185,7 @@ public final class ImageWire {
     static CollectionImage collection(MetadataCollection message) {
         return new CollectionImage(
                 new CollectionId(message.getId()),
-                new CollectionName(message.getDatabase(), message.getCollection()),
+                CollectionName.ofStored(message.getDatabase(), message.getCollection()),
                 message.getDimension(),
                 Wire.elementType(message.getElementType()),
                 message.hasDescription() ? message.getDescription() : null,

@@ -30,6 +30,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
@@ -144,6 +145,9 @@ class MetadataWireTest {
     static final List<Command> COMMANDS =
             List.of(
                     new Command.StartResharding(ONE, 5),
+                    new Command.SwitchCollection(new CollectionSwitch(ONE, null)),
+                    new Command.SwitchCollection(new CollectionSwitch(new CollectionId(2), ONE)),
+                    new Command.DropCollection(new CollectionName("db", "hidden", 7)),
                     new Command.AdvanceResharding(ONE, 1L << 40, Resharding.Phase.SEALING),
                     new Command.FinishResharding(ONE, 1L << 40),
                     new Command.ChangeAliases(ALIASES),

@@ -151,7 +151,7 @@ class SnapshotRoutesIT {
         }
         assertThat(send(rest, "POST /collections/kept/snapshots/upload", "{}").status())
                 .isEqualTo(400);
-        // Only the engine rejects this file, after the existing collection was dropped.
+        // Only the engine rejects this file, during the load.
         assertThat(upload(rest, "kept", "", withNanVector(file)).status()).isEqualTo(409);
 
         assertThat(contents(rest, "kept-alias")).isEqualTo(original);
@@ -200,6 +200,9 @@ class SnapshotRoutesIT {
                 deadline);
         assertThat(send(rest, "POST /collections/crashed/points/count", "{}").status())
                 .isEqualTo(503);
+
+        String target = "{'database_name':'qdrant','collection_name':'crashed'}";
+        assertThat(send(api(nativePort), "POST /count", target).status()).isEqualTo(503);
 
         recover(rest, "crashed", "file:///" + created.get("name").asString()).orFail("recover");
 

@@ -156,7 +156,8 @@ final class ManualCluster implements AutoCloseable {
                         reports,
                         gate,
                         _ -> Optional.empty(),
-                        ManualCluster::writeId);
+                        ManualCluster::writeId,
+                        /* storeImage= */ null);
         var service = new WriteService(metadata, groups, clock, ManualCluster::writeId);
         return new Coordinator(
                 metadata,

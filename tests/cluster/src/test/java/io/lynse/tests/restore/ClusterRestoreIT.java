@@ -8,11 +8,16 @@ import io.lynse.config.settings.ApiKeys;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredImage;
+import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
@@ -222,6 +227,59 @@ class ClusterRestoreIT {
                     RequestBodies.merge(NARROW, Map.of("accept_data_loss", true)));
             awaitCount(api, "old", ids("old").size());
             await().atMost(Server.TIMEOUT).until(() -> !reportsIncompleteShard(api));
+        }
+    }
+
+    @Test
+    void anImageFromBeforeTheSwitchOfALoadKeepsTheLaterWrites() throws IOException {
+        var docs = Map.of("database_name", "db", "collection_name", "loaded");
+        var snapshot = RequestBodies.merge(docs, Map.of("snapshot_path", "empty"));
+        startNodes("first", Map.of());
+        String cluster;
+        var root = Map.of("lynse.snapshot-root", directory.resolve("snapshots").toString());
+        try (Server coordinator = startCoordinator("first", root)) {
+            Api api = coordinator.api();
+            var data = new SampleData(api);
+            data.load();
+            api.call("/required_collection", RequestBodies.merge(docs, Map.of("dim", 1)));
+            api.call("/snapshot_collection", snapshot);
+            api.call(
+                    "/add",
+                    RequestBodies.merge(
+                            docs, Map.of("ids", List.of(99), "vectors", List.of(List.of(1)))));
+            api.call(
+                    "/restore_collection",
+                    RequestBodies.merge(snapshot, Map.of("overwrite", true)));
+            api.call(
+                    "/add",
+                    RequestBodies.merge(
+                            docs,
+                            Map.of(
+                                    "ids",
+                                    IntStream.range(0, 20).boxed().toList(),
+                                    "vectors",
+                                    Collections.nCopies(20, List.of(2)))));
+            data.upload();
+            cluster = coordinator.context().getBean(MetadataAuthority.class).image().clusterId();
+        }
+        stopNodes();
+        deleteImagesAfterTheLoad(cluster);
+
+        startNodes("second", RESTORE);
+        try (Server coordinator = startCoordinator("second", RESTORE)) {
+            new SampleData(coordinator.api()).awaitReady();
+            assertThat(coordinator.api().call("/count", docs).get("count").asInt()).isEqualTo(20);
+        }
+    }
+
+    private void deleteImagesAfterTheLoad(String cluster) {
+        try (var store = new DirectoryObjectStore(directory.resolve("store"))) {
+            while (true) {
+                StoredImage newest = new BucketReader(store).newestImage(cluster).orElseThrow();
+                if (ImageWire.fromBytes(newest.content()).collections().values().stream()
+                        .anyMatch(each -> each.name().isHidden())) return;
+                store.delete(newest.key());
+            }
         }
     }
 

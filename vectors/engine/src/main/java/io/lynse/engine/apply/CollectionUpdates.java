@@ -17,6 +17,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
@@ -99,6 +100,8 @@ public final class CollectionUpdates {
                     VectorOperation.ChangeProperties _,
                     VectorOperation.DefineVectorField _,
                     VectorOperation.SetAccess _,
+                    VectorOperation.SwitchCollection _,
+                    VectorOperation.AbandonLoad _,
                     VectorOperation.ClaimKey _,
                     VectorOperation.ComputeChecksum _,
                     VectorOperation.Malformed _ ->
@@ -112,6 +115,8 @@ public final class CollectionUpdates {
         if (entry instanceof VectorOperation.ChangeRows) catalog = catalog.withRowChangesUsed();
         if (entry.formatLevel() >= FormatLevel.SCORERS) catalog = catalog.withScorersUsed();
         if (entry.formatLevel() >= FormatLevel.RESHARDING) catalog = catalog.withGenerationsUsed();
+        if (entry.formatLevel() >= FormatLevel.ATOMIC_LOADS)
+            catalog = catalog.withHiddenCollectionsUsed();
         CollectionId target = entry.targetCollection();
         CollectionRecord record =
                 target == null ? null : catalog.record(BlobCompanion.ownerOf(target));
@@ -208,6 +213,8 @@ public final class CollectionUpdates {
                     yield new CollectionChanged(record.info());
                 }
                 case VectorOperation.DropCollection(var id) -> dropCollection(lsn, id);
+                case VectorOperation.SwitchCollection(var change) -> switchCollection(lsn, change);
+                case VectorOperation.AbandonLoad(var id) -> abandonLoad(lsn, id);
                 case VectorOperation.ChangeAliases(var change) -> changeAliases(change);
                 case VectorOperation.UpdateCollection update -> updateCollection(update);
             };
@@ -486,6 +493,25 @@ public final class CollectionUpdates {
         catalog = catalog.without(id);
         changes.discard(id, "the collection was dropped");
         return new DatabaseChanged();
+    }
+
+    private Result switchCollection(Lsn lsn, CollectionSwitch change) {
+        CollectionRecord loaded = record(change.loaded());
+        if (!loaded.info().name().isHidden()) return new DatabaseChanged();
+        CollectionName name = loaded.info().name().visible();
+        CollectionId current = catalog.find(name).map(CollectionInfo::id).orElse(null);
+        var error = change.validationError(name, current, catalog.findByAlias(name).isPresent());
+        if (error.isPresent()) return new Rejected(error.get());
+        CollectionRecord replaced = current == null ? null : record(current);
+        // One assignment, so that every reader finds a collection with the name.
+        catalog = catalog.withVisible(loaded);
+        if (replaced != null) collections.drop(replaced, lsn);
+        return new DatabaseChanged();
+    }
+
+    private Result abandonLoad(Lsn lsn, CollectionId id) {
+        boolean hidden = catalog.byId(id).filter(info -> info.name().isHidden()).isPresent();
+        return hidden ? dropCollection(lsn, id) : new DatabaseChanged();
     }
 
     private Result changeAliases(AliasChange change) {

@@ -125,7 +125,7 @@ public final class EntryDecoder {
                                         : drop.getCollectionsBelow()),
                         drop.getWriteId());
             }
-            case CREATE_COLLECTION, CREATE_COLLECTION_V2 -> {
+            case CREATE_COLLECTION, CREATE_COLLECTION_V2, CREATE_HIDDEN_COLLECTION -> {
                 var create = parse(CreateCollection.parser(), payload);
                 yield withWriteId(createCollection(create), create.getWriteId());
             }
@@ -135,7 +135,7 @@ public final class EntryDecoder {
                         new VectorOperation.DropCollection(visibleId(drop.getCollectionId())),
                         drop.getWriteId());
             }
-            case DEFINE_COLLECTION, DEFINE_COLLECTION_V2 -> {
+            case DEFINE_COLLECTION, DEFINE_COLLECTION_V2, DEFINE_HIDDEN_COLLECTION -> {
                 var define = parse(DefineCollection.parser(), payload);
                 CollectionDefinition definition = DefinitionWire.definition(define);
                 yield DecodedEntry.anonymous(
@@ -201,6 +201,8 @@ public final class EntryDecoder {
                     AttachmentEntries.defineVectorField(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
             case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);
+            case SWITCH_COLLECTION -> GenerationEntries.switchCollection(payload);
+            case ABANDON_LOAD -> GenerationEntries.abandonLoad(payload);
             case SET_ACCESS -> GenerationEntries.setAccess(payload);
             case COPY_ROWS -> GenerationEntries.copyRows(payload);
             case COPY_BLOBS -> GenerationEntries.copyBlobs(payload);
@@ -244,7 +246,7 @@ public final class EntryDecoder {
         IndexMode mode = create.hasIndexMode() ? mode(create.getIndexMode()) : null;
         return new VectorOperation.CreateCollection(
                 create.getCollectionId() == 0 ? null : new CollectionId(create.getCollectionId()),
-                new CollectionName(create.getDatabase(), create.getCollection()),
+                CollectionName.ofStored(create.getDatabase(), create.getCollection()),
                 new CollectionSpec(
                         create.getDimension(),
                         Wire.elementType(create.getElementType()),

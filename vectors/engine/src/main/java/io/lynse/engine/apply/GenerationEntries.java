@@ -9,7 +9,9 @@ import io.lynse.model.RowId;
 import io.lynse.model.copy.UsedIds;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.storage.entry.DecodedEntry;
+import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.ReshardWire;
+import io.lynse.wire.v1.EndLoad;
 import io.lynse.wire.v1.SetAccess;
 
 import java.io.IOException;
@@ -17,8 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 
 /**
- * Decodes and validates the payloads of the entries of a resharding. {@link EntryDecoder} turns any
- * exception into a malformed entry.
+ * Decodes and validates the payloads of the entries of a resharding or a load. {@link EntryDecoder}
+ * turns any exception into a malformed entry.
  */
 final class GenerationEntries {
     private GenerationEntries() {}
@@ -36,6 +38,18 @@ final class GenerationEntries {
                                 set.getCreate().toBuilder().setCollectionId(id.value()).build())
                         : null;
         return DecodedEntry.anonymous(new VectorOperation.SetAccess(id, access, create));
+    }
+
+    static DecodedEntry switchCollection(ByteBuffer payload) throws IOException {
+        var end = EndLoad.parseFrom(payload.duplicate());
+        return DecodedEntry.anonymous(
+                new VectorOperation.SwitchCollection(DefinitionWire.collectionSwitch(end)));
+    }
+
+    static DecodedEntry abandonLoad(ByteBuffer payload) throws IOException {
+        var end = EndLoad.parseFrom(payload.duplicate());
+        return DecodedEntry.anonymous(
+                new VectorOperation.AbandonLoad(EntryDecoder.visibleId(end.getCollectionId())));
     }
 
     static DecodedEntry copyRows(ByteBuffer payload) throws IOException {

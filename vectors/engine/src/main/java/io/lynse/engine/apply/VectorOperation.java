@@ -9,6 +9,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
@@ -62,6 +63,11 @@ public sealed interface VectorOperation extends Operation {
     record ChangeProperties(CollectionId id, PropertyChange change) implements VectorOperation {}
 
     record DropCollection(CollectionId id) implements VectorOperation {}
+
+    record SwitchCollection(CollectionSwitch change) implements VectorOperation {}
+
+    /** Drops a collection if it is still hidden. */
+    record AbandonLoad(CollectionId id) implements VectorOperation {}
 
     record ChangeAliases(AliasChange change) implements VectorOperation {}
 
@@ -179,6 +185,7 @@ public sealed interface VectorOperation extends Operation {
                             VectorField.formatLevel(define.vectorFields()));
             case DefineVectorField define -> define.field().formatLevel();
             case SetAccess _, CopyRows _, CopyBlobs _ -> FormatLevel.RESHARDING;
+            case SwitchCollection _, AbandonLoad _ -> FormatLevel.ATOMIC_LOADS;
             default -> FormatLevel.VECTORS;
         };
     }
@@ -220,7 +227,7 @@ public sealed interface VectorOperation extends Operation {
                     set.create() != null && set.access().mode() == CollectionAccess.Mode.RECEIVING;
             // These entries free space, immediately or later.
             case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
-            case DeleteMatching _, DeleteBlob _ -> false;
+            case DeleteMatching _, DeleteBlob _, SwitchCollection _, AbandonLoad _ -> false;
             // A claim precedes a write, which is checked separately.
             case ClaimKey _ -> false;
             case ComputeChecksum _, Malformed _ -> false;
@@ -229,7 +236,10 @@ public sealed interface VectorOperation extends Operation {
 
     @Override
     default boolean dropsCollections() {
-        return this instanceof DropCollection || this instanceof DropDatabase;
+        return this instanceof DropCollection
+                || this instanceof DropDatabase
+                || this instanceof SwitchCollection
+                || this instanceof AbandonLoad;
     }
 
     @Override

@@ -52,7 +52,7 @@ public interface Catalog {
      */
     List<CollectionInfo> collections(String database);
 
-    /** Returns all collections, sorted by database and then by name. */
+    /** Returns all collections that are not hidden, sorted by database and then by name. */
     List<CollectionInfo> collections();
 
     /**

@@ -32,6 +32,7 @@ public final class CatalogCodec {
         out.setUsesRowChanges(catalog.usesRowChanges());
         out.setUsesScorers(catalog.usesScorers());
         out.setUsesGenerations(catalog.usesGenerations());
+        out.setUsesHiddenCollections(catalog.usesHiddenCollections());
         for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
             out.addSkippedCollectionIds(
@@ -60,7 +61,7 @@ public final class CatalogCodec {
             var info =
                     new CollectionInfo(
                             id,
-                            new CollectionName(each.getDatabase(), each.getCollection()),
+                            CollectionName.ofStored(each.getDatabase(), each.getCollection()),
                             each.getDimension(),
                             Wire.elementType(each.getElementType()),
                             each.hasDescription() ? each.getDescription() : null,
@@ -97,6 +98,7 @@ public final class CatalogCodec {
                         state.getNextCollectionId(),
                         skipped);
         if (savedObjectsAfter != null) image = image.withSavedObjectsAfter(savedObjectsAfter);
+        if (state.getUsesHiddenCollections()) return image.withHiddenCollectionsUsed();
         if (state.getUsesGenerations()) return image.withGenerationsUsed();
         if (state.getUsesScorers()) return image.withScorersUsed();
         if (state.getUsesRowChanges()) return image.withRowChangesUsed();
@@ -109,7 +111,7 @@ public final class CatalogCodec {
                 CatalogCollection.newBuilder()
                         .setCollectionId(info.id().value())
                         .setDatabase(info.name().database())
-                        .setCollection(info.name().collection())
+                        .setCollection(info.name().storedCollection())
                         .setDimension(info.dimension())
                         .setElementType(Wire.elementType(info.elementType()))
                         .setIndexParameters(IndexWire.message(record.indexParameters()))

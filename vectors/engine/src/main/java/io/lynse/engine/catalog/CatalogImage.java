@@ -103,6 +103,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public Optional<CollectionInfo> findByAlias(CollectionName alias) {
+        if (alias.isHidden()) return Optional.empty();
         return recordsOf(alias.database())
                 .filter(record -> record.aliases().contains(alias.collection()))
                 .findFirst()
@@ -132,6 +133,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     private Stream<CollectionRecord> recordsOf(String database) {
         return byName.values().stream()
+                .filter(record -> !record.info().name().isHidden())
                 .filter(record -> record.info().name().database().equals(database));
     }
 
@@ -155,7 +157,10 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public List<CollectionInfo> collections() {
-        return byName.values().stream().map(CollectionRecord::info).toList();
+        return byName.values().stream()
+                .map(CollectionRecord::info)
+                .filter(info -> !info.name().isHidden())
+                .toList();
     }
 
     @Override
@@ -294,6 +299,27 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return withLevel(FormatLevel.RESHARDING);
     }
 
+    boolean usesHiddenCollections() {
+        return formatLevel >= FormatLevel.ATOMIC_LOADS;
+    }
+
+    /**
+     * Returns an image whose file is refused by a release without that level. This is permanent.
+     */
+    public CatalogImage withHiddenCollectionsUsed() {
+        return withLevel(FormatLevel.ATOMIC_LOADS);
+    }
+
+    /** Gives a hidden collection its visible name, in place of the collection that has the name. */
+    public CatalogImage withVisible(CollectionRecord hidden) {
+        CollectionRecord replaced = byName.get(hidden.info().name().visible());
+        CatalogImage rest = without(hidden.info().id());
+        return replaced == null
+                ? rest.with(hidden.visible())
+                : rest.without(replaced.info().id())
+                        .with(hidden.visible().withAliases(replaced.aliases()));
+    }
+
     private CatalogImage withLevel(int level) {
         return formatLevel >= level
                 ? this
@@ -384,6 +410,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     private static int compare(CollectionName a, CollectionName b) {
         return Comparator.comparing(CollectionName::database)
                 .thenComparing(CollectionName::collection)
+                .thenComparingLong(CollectionName::load)
                 .compare(a, b);
     }
 }

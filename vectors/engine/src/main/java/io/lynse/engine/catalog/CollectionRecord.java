@@ -215,4 +215,23 @@ public record CollectionRecord(
                 properties,
                 changed);
     }
+
+    CollectionRecord visible() {
+        return new CollectionRecord(
+                new CollectionInfo(
+                        info.id(),
+                        info.name().visible(),
+                        info.dimension(),
+                        info.elementType(),
+                        info.description(),
+                        info.indexMode()),
+                indexParameters,
+                created,
+                dimensionFixed,
+                vectorFields,
+                blobsAfter,
+                aliases,
+                properties,
+                access);
+    }
 }
