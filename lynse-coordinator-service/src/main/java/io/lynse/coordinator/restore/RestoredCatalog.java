@@ -38,7 +38,7 @@ final class RestoredCatalog {
      * Returns once the metadata describes the group's collections.
      *
      * @param fieldsDeadline after this time, a vector field that cannot be created is only logged,
-     *     because the rows are usable without it
+     *     because the rows are usable without it. The wait for the repair of shards ends too.
      * @throws LynseException if the step must be repeated, for example because only the leader can
      *     create a field
      */
@@ -50,10 +50,11 @@ final class RestoredCatalog {
                                 new GroupFence(group.id(), group.epoch()),
                                 Deadline.after(CALL_TIMEOUT));
         ClusterImage image = context.authority().confirmedImage(Deadline.after(CALL_TIMEOUT));
-        if (hasOutdatedAccess(image, catalog) && !fieldsDeadline.passed()) {
+        if ((hasOutdatedAccess(image, catalog) || awaitsRepair(image, group, catalog))
+                && !fieldsDeadline.passed()) {
             throw new LynseException(
                     new LynseError.Unavailable(
-                            "shard group " + group.id() + " has not closed its outdated shards yet",
+                            "shard group " + group.id() + " still has shards from before a switch",
                             CALL_TIMEOUT));
         }
         for (CollectionInfo stored : catalog.collections()) {
@@ -84,6 +85,14 @@ final class RestoredCatalog {
                     .addKeyValue("reason", failed.getMessage())
                     .log("restored vector fields are missing from the metadata; create them again");
         }
+    }
+
+    /** Returns whether the leader may be copying an incomplete shard again. */
+    private static boolean awaitsRepair(
+            ClusterImage image, ShardGroupImage group, GroupCatalog catalog) {
+        return IncompleteShards.in(image, group.id(), catalog).stream()
+                .map(CollectionImage::resharding)
+                .anyMatch(resharding -> resharding != null && resharding.isSwitched());
     }
 
     /** Returns whether a replaced or an incomplete shard would still accept a write. */

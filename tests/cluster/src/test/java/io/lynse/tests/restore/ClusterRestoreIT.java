@@ -11,12 +11,16 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredImage;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.restore.RestoreSources;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
@@ -160,7 +164,14 @@ class ClusterRestoreIT {
             widen(api);
             api.call("/delete", RequestBodies.merge(NARROW, Map.of("where", "kind = 'old'")));
             add(api, "new");
-            api.call("/checkpoint", NARROW);
+            Instant written = Instant.now();
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            () -> {
+                                // Only a write starts an upload with a later time.
+                                add(api, "later" + System.nanoTime());
+                                return storeHasReshardingAndWritesOfSg1(written);
+                            });
         }
         stopNodes();
 
@@ -281,6 +292,18 @@ class ClusterRestoreIT {
                 store.delete(newest.key());
             }
         }
+    }
+
+    private boolean storeHasReshardingAndWritesOfSg1(Instant written) {
+        StoredBackup state =
+                new RestoreSources(new DirectoryObjectStore(directory.resolve("store")))
+                        .select("", written);
+        ClusterImage image = ImageWire.fromBytes(Objects.requireNonNull(state.image()).content());
+        return image.collections().values().stream().anyMatch(each -> each.resharding() != null)
+                && state.manifest(new ShardGroupId("sg1"))
+                        .orElseThrow()
+                        .completeUntil()
+                        .isAfter(written);
     }
 
     private static boolean reportsIncompleteShard(Api api) throws IOException {
