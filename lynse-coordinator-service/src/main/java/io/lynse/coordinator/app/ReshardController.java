@@ -11,6 +11,7 @@ import io.lynse.coordinator.reshard.ShardRepairPlan;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -89,9 +90,14 @@ final class ReshardController {
     /** Allows the repair of incomplete shards, and responds before they are open. */
     @PostMapping("/cluster/reshard/repair")
     @RoutePolicy(access = Access.ADMIN)
+    @Destructive(
+            members = {
+                "database_name",
+                "collection_name",
+                "accept_data_loss",
+                "discard_old_shards"
+            })
     Envelope repair(JsonObject body, Deadline deadline) {
-        body.allowOnly(
-                "database_name", "collection_name", "accept_data_loss", "discard_old_shards");
         CollectionName name = body.unresolvedCollection();
         boolean accepted = body.flag("accept_data_loss", false);
         boolean discard = body.flag("discard_old_shards", false);
