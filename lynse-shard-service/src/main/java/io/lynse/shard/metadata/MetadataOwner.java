@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.DurableFiles;
-import io.lynse.files.FileDescriptors;
 import io.lynse.files.PrivateFiles;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
@@ -141,12 +140,7 @@ public final class MetadataOwner implements AutoCloseable {
             OwnerSettings settings,
             Function<String, ManagedChannel> connect)
             throws IOException {
-        return start(
-                directory,
-                node,
-                settings,
-                connect,
-                new ShortageRecovery(FileDescriptors::areExhausted));
+        return start(directory, node, settings, connect, ShortageRecovery.forDirectory(directory));
     }
 
     static MetadataOwner start(
@@ -171,11 +165,13 @@ public final class MetadataOwner implements AutoCloseable {
                 RaftServer.newBuilder()
                         .setServerId(RaftPeerId.valueOf(node.value()))
                         .setStateMachineRegistry(
-                                _ ->
-                                        new MetadataStateMachine(
-                                                history,
-                                                pendingProposals::markAppended,
-                                                shortage::onLogFailed))
+                                _ -> {
+                                    shortage.onLogOpening();
+                                    return new MetadataStateMachine(
+                                            history,
+                                            pendingProposals::markAppended,
+                                            shortage::onLogFailed);
+                                })
                         .setProperties(properties)
                         .setParameters(link.asParameters())
                         .build();
@@ -203,7 +199,7 @@ public final class MetadataOwner implements AutoCloseable {
     private synchronized void recoverFromShortage() {
         RaftGroupId group = group().orElse(null);
         if (group == null || recovery.isClosed()) return;
-        if (reopening == null && (!shortage.shouldReopen(this::hasLeader) || isRemoved(describe())))
+        if (reopening == null && (isRemoved(describe()) || !shortage.shouldReopen(this::hasLeader)))
             return;
         reopening = group;
         if (raft.getGroupIds().iterator().hasNext()) {
@@ -211,7 +207,6 @@ public final class MetadataOwner implements AutoCloseable {
                     GroupManagementRequest.newRemove(
                             self, raft.getId(), callIds.incrementAndGet(), group, false, false));
         }
-        shortage.onLogClosed();
         try {
             repairFiles(directory, raft.getProperties());
         } catch (IOException failed) {
@@ -227,7 +222,7 @@ public final class MetadataOwner implements AutoCloseable {
         reopening = null;
         log.atInfo()
                 .addKeyValue("group", group.getUuid())
-                .log("reopened the metadata after a lack of file descriptors");
+                .log("reopened the metadata after a lack of disk space or file descriptors");
     }
 
     private boolean hasLeader() {
@@ -238,11 +233,13 @@ public final class MetadataOwner implements AutoCloseable {
     /**
      * Returns whether Raft has stopped unexpectedly on this owner. The node must then be restarted,
      * because the group would silently continue without it. Raft stopping on a removed owner is
-     * expected and does not count.
+     * expected and does not count. Neither does a log that is reopened after a shortage: the node
+     * must stay ready for the deletions that free its disk.
      */
     public boolean hasFailed() {
         OwnerReport report = describe();
-        if (!report.getClosed() || isRemoved(report)) return false;
+        boolean logFailed = shortage.needsRestart() && group().isPresent();
+        if (!(report.getClosed() || logFailed) || isRemoved(report)) return false;
         removalDetector.checkAsync(report);
         return true;
     }

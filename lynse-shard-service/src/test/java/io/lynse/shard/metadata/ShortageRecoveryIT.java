@@ -1,6 +1,7 @@
 package io.lynse.shard.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -10,6 +11,8 @@ import io.lynse.wire.v1.Owner;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,8 +26,10 @@ class ShortageRecoveryIT {
 
     @TempDir Path directory;
 
-    @Test
-    void anOwnerLeadsAgainAfterItCouldNotOpenItsLog() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"Too many open files", "No space left on device"})
+    void anOwnerLeadsAgainAfterAShortageButReportsOtherLogFailures(String error)
+            throws IOException {
         var shortage = new ShortageRecovery(() -> false);
         var group = new UUID(1, 1);
         try (var owner =
@@ -44,7 +49,7 @@ class ShortageRecoveryIT {
             Path obstacle =
                     Files.createDirectories(
                             directory.resolve(group + "/current/raft-meta.tmp/child"));
-            shortage.onLogFailed(new IOException("Too many open files"));
+            shortage.onLogFailed(new IOException(error));
             await().atMost(TIMEOUT)
                     .until(
                             () ->
@@ -60,7 +65,22 @@ class ShortageRecoveryIT {
             awaitRead(owner);
             assertThat(owner.describe().getTerm()).isGreaterThan(term);
             assertThat(owner.hasFailed()).isFalse();
+
+            shortage.onLogFailed(new IOException("Input/output error"));
+            assertThat(owner.hasFailed()).isTrue();
         }
+    }
+
+    @Test
+    void aFailedLogIsReportedUntilTheDiskHasSpace() {
+        var shortage = new ShortageRecovery(List.of(true, false).iterator()::next);
+        var full = new IOException("No space left on device");
+        shortage.onLogFailed(full);
+        shortage.onLogFailed(new IOException("Log already failed"));
+
+        assertThatThrownBy(() -> shortage.shouldReopen(() -> true)).hasCause(full);
+        assertThat(shortage.needsRestart()).isFalse();
+        assertThat(shortage.shouldReopen(() -> true)).isTrue();
     }
 
     @Test
