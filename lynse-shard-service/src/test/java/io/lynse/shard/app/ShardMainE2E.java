@@ -9,6 +9,8 @@ import io.lynse.testkit.process.LynseProcess;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -101,6 +103,34 @@ class ShardMainE2E {
                                 .valueStream()
                                 .map(event -> event.path("_raw").asString()))
                 .containsExactlyInAnyOrder("first", "second", "third");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void reportsALackOfFileDescriptorsUntilItEnds() throws Exception {
+        int port = FreePorts.find(1).getFirst();
+        LynseProcess node = serve("--port", "" + port, "--data-dir=" + directory.resolve("data"));
+        Api api = Api.at(port);
+        node.awaitReady(api);
+        assertThat(problemCodes(api)).doesNotContain("too_many_open_files");
+
+        // The client reuses its connection, because the node cannot accept another.
+        node.limitOpenFiles(3);
+        assertThat(api.get("/readyz").status()).isEqualTo(503);
+        assertThat(api.get("/healthz").status()).isEqualTo(200);
+        assertThat(api.get("/health").json().at("/data/degraded").asBoolean()).isTrue();
+        assertThat(problemCodes(api))
+                .contains("too_many_open_files")
+                .doesNotContain("data_corrupt");
+
+        node.limitOpenFiles(1024);
+        node.awaitReady(api);
+        assertThat(problemCodes(api)).doesNotContain("too_many_open_files", "data_corrupt");
+        ingest(port, "after the shortage");
+    }
+
+    private static List<String> problemCodes(Api api) throws IOException {
+        return api.get("/api/v1/cluster/health").json().findValuesAsString("code");
     }
 
     /** Stores one event, whose line is also its idempotency key. */

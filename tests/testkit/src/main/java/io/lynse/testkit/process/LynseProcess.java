@@ -198,6 +198,13 @@ public final class LynseProcess implements AutoCloseable {
         awaitExit();
     }
 
+    /** Sets the soft limit of open files. Open descriptors stay usable. Requires Linux. */
+    public void limitOpenFiles(int limit) throws IOException, InterruptedException {
+        Process prlimit =
+                new ProcessBuilder("prlimit", "--pid=" + pid(), "--nofile=" + limit + ":").start();
+        if (prlimit.waitFor() != 0) throw new AssertionError("prlimit failed for " + name);
+    }
+
     /** Sends a signal, named without the SIG prefix. */
     public void signal(String name) throws IOException {
         Process kill =
