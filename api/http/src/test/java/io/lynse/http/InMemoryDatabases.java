@@ -312,6 +312,12 @@ public final class InMemoryDatabases
     }
 
     @Override
+    public List<String> fieldNames(
+            CollectionName name, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        return stats(name, true, reading, deadline).fieldNames();
+    }
+
+    @Override
     public synchronized CollectionStats stats(
             CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
         lastRead(reading);

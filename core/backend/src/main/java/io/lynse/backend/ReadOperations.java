@@ -11,6 +11,8 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 
+import java.util.List;
+
 /** Reads and counts stored rows. See {@link Backend} for the common contract. */
 public interface ReadOperations {
 
@@ -31,13 +33,18 @@ public interface ReadOperations {
             ReadContext reading,
             Deadline deadline);
 
+    /** Returns the sorted names of all fields, and charges them to the memory. Reads every row. */
+    List<String> fieldNames(
+            CollectionName name, RequestMemory memory, ReadContext reading, Deadline deadline);
+
     /** Returns whether a row has this id, even if it has a tombstone. */
     boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline);
 
     /**
      * Returns the statistics of a collection.
      *
-     * @param withFieldNames whether to collect the names of all fields, which reads every row
+     * @param withFieldNames whether to collect the names of all fields, without a memory budget; a
+     *     request must use {@link #fieldNames}
      */
     CollectionStats stats(
             CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline);

@@ -34,6 +34,11 @@ public record CollectionStats(
         return Math.max(largestIntId, rowsEver - 1);
     }
 
+    /** Estimates the heap of one listed field name: the string, its set entry and its encoding. */
+    public static long fieldNameBytes(String name) {
+        return 128 + 5L * name.length();
+    }
+
     public long live() {
         return rows - tombstones;
     }

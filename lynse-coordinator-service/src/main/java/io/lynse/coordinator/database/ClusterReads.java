@@ -13,6 +13,8 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 
+import java.util.List;
+
 /**
  * Resolves the collection name and reads through {@link ReadService}. Retries if the collection was
  * replaced.
@@ -53,6 +55,13 @@ final class ClusterReads implements ReadOperations {
     public boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
         return catalog.withCollection(
                 name, collection -> reads.hasRow(collection, id, reading, deadline));
+    }
+
+    @Override
+    public List<String> fieldNames(
+            CollectionName name, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> reads.fieldNames(collection, memory, reading, deadline));
     }
 
     @Override

@@ -274,16 +274,44 @@ public final class ReadService {
             Deadline deadline) {
         return groups.allOrThrow(
                 collection.table().groups(),
-                group ->
-                        groups.read(
-                                group,
-                                withFieldNames ? ReadKind.BULK : ReadKind.lookup(0),
-                                withFieldNames ? SCAN_TIMEOUTS : LOOKUP_TIMEOUTS,
-                                context,
-                                deadline,
-                                (node, fence, attempt) ->
-                                        node.describe(
-                                                fence, collection.id(), withFieldNames, attempt)));
+                group -> groupStats(collection, group, withFieldNames, context, deadline));
+    }
+
+    /** Returns the sorted field names of all groups. Each response is charged when it arrives. */
+    public List<String> fieldNames(
+            CollectionImage collection,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
+        List<CollectionStats> responses =
+                groups.allOrThrow(
+                        collection.table().groups(),
+                        group -> {
+                            CollectionStats stats =
+                                    groupStats(collection, group, true, context, deadline);
+                            memory.countHeap(
+                                    stats.fieldNames().stream()
+                                            .mapToLong(CollectionStats::fieldNameBytes)
+                                            .sum());
+                            return stats;
+                        });
+        return combineStats(collection, responses).fieldNames();
+    }
+
+    private CollectionStats groupStats(
+            CollectionImage collection,
+            ShardGroupId group,
+            boolean withFieldNames,
+            ReadContext context,
+            Deadline deadline) {
+        return groups.read(
+                group,
+                withFieldNames ? ReadKind.BULK : ReadKind.lookup(0),
+                withFieldNames ? SCAN_TIMEOUTS : LOOKUP_TIMEOUTS,
+                context,
+                deadline,
+                (node, fence, attempt) ->
+                        node.describe(fence, collection.id(), withFieldNames, attempt));
     }
 
     /** Returns the size and the index state of a collection, summed over all groups. */

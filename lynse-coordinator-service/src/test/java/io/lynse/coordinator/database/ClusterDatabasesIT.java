@@ -140,10 +140,18 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
         assertThat(byId.ids()).isEqualTo(Ids.of(7, 3, 7));
 
         CollectionStats stats =
-                cluster.backend.reads().stats(DOCS, true, ReadContext.defaults(), deadline());
+                cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline());
         assertThat(stats.rows()).isEqualTo(100);
         assertThat(stats.maxId()).isEqualTo(99);
-        assertThat(stats.fieldNames()).containsExactly("n");
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .fieldNames(
+                                        DOCS,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline()))
+                .containsExactly("n");
         assertThat(
                         cluster.backend
                                 .reads()

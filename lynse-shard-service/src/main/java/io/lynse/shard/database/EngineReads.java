@@ -17,6 +17,7 @@ import io.lynse.model.Rows;
 import io.lynse.shard.membership.NodeMembership;
 
 import java.util.HashSet;
+import java.util.List;
 
 /** Reads and counts the rows of this node. */
 final class EngineReads implements ReadOperations {
@@ -70,6 +71,13 @@ final class EngineReads implements ReadOperations {
     public boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
         membership.checkDirectRead(reading);
         return engine.hasRow(catalog.collectionId(name), id.get(0));
+    }
+
+    @Override
+    public List<String> fieldNames(
+            CollectionName name, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        membership.checkDirectRead(reading);
+        return engine.fieldNames(catalog.collectionId(name), memory, deadline);
     }
 
     @Override

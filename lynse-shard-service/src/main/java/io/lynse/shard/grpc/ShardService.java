@@ -460,15 +460,17 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     @Override
     public void describeCollection(
             DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
-        Replies.respond(
-                Replies.toleratingCancel(reply),
-                () -> {
+        reads.respond(
+                request,
+                reply,
+                memory -> {
                     requireReadable(request.getFence());
-                    return ApplyResultWire.collectionState(
-                            engine.stats(
-                                    collection(request.getCollectionId()),
-                                    request.getWithFieldNames()),
-                            engine);
+                    CollectionId id = collection(request.getCollectionId());
+                    CollectionState state =
+                            ApplyResultWire.collectionState(engine.stats(id, false), engine);
+                    if (!request.getWithFieldNames()) return state;
+                    List<String> names = engine.fieldNames(id, memory, Deadlines.untilCancelled());
+                    return state.toBuilder().addAllFieldNames(names).build();
                 });
     }
 

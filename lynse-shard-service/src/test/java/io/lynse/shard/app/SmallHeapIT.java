@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
@@ -259,6 +260,24 @@ class SmallHeapIT {
             assertThat(body.transferTo(java.io.OutputStream.nullOutputStream()))
                     .isGreaterThan((long) ROWS * DIMENSION * 3);
         }
+    }
+
+    @Test
+    void rejectsFieldListLargerThanItsHeapBudget() throws Exception {
+        createCollection("names");
+        String vector = "[1" + ",0".repeat(DIMENSION - 1) + "]";
+        for (int row = 0; row < 100; row++) {
+            var fields = new StringJoiner(",");
+            for (int i = 0; i < 500; i++) fields.add("\"" + row + "x".repeat(100) + i + "\":1");
+            String rows =
+                    ",\"ids\":[%d],\"vectors\":[%s],\"fields\":[{%s}]}"
+                            .formatted(row, vector, fields);
+            assertStatus(json("/add", bodyPrefix("names") + rows), 200);
+            if (row == 0) assertStatus(json("/list_fields", bodyPrefix("names") + "}"), 200);
+        }
+        assertThat(Api.at(port).postJson("/list_fields", bodyPrefix("names") + "}").status())
+                .isEqualTo(413);
+        assertStatus(json("/drop_collection", bodyPrefix("names") + "}"), 200);
     }
 
     private void createCollection(String name) throws Exception {

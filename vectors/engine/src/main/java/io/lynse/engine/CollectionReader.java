@@ -394,10 +394,19 @@ final class CollectionReader {
                             counts.rowsEver(),
                             counts.everHadStringIds(),
                             withFieldNames
-                                    ? views.runOnPool(view, () -> new RowReader(view).fieldNames())
+                                    ? views.runOnPool(
+                                            view,
+                                            () ->
+                                                    new RowReader(view)
+                                                            .fieldNames(RequestMemory.unbounded()))
                                     : List.of(),
                             collections.directory(info.id()).toString());
                 });
+    }
+
+    List<String> fieldNames(CollectionId id, RequestMemory memory, Deadline deadline) {
+        return views.readMatching(
+                id, null, memory, deadline, rows -> new RowReader(rows).fieldNames(memory));
     }
 
     ScanCost scanCost(CollectionId id) {

@@ -590,11 +590,16 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Returns the collection's statistics. With {@code withFieldNames}, this reads every row.
-     * Blocks.
+     * Returns the collection's statistics. With {@code withFieldNames}, this reads every row
+     * without a memory budget, so a request must use {@link #fieldNames}. Blocks.
      */
     public CollectionStats stats(CollectionId id, boolean withFieldNames) {
         return dataset().reads.stats(id, withFieldNames);
+    }
+
+    /** Returns the sorted names of all fields. This reads every row. Blocks. */
+    public List<String> fieldNames(CollectionId id, RequestMemory memory, Deadline deadline) {
+        return dataset().reads.fieldNames(id, memory, deadline);
     }
 
     /**

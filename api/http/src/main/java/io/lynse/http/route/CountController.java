@@ -6,6 +6,7 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
@@ -62,10 +63,11 @@ final class CountController {
 
     @PostMapping("/list_fields")
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
-    Envelope fields(JsonObject body, ReadContext readContext, Deadline deadline) {
+    Envelope fields(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         return Envelope.of(name)
-                .with("fields", reads.stats(name, true, readContext, deadline).fieldNames());
+                .with("fields", reads.fieldNames(name, memory, readContext, deadline));
     }
 
     @PostMapping("/index_mode")

@@ -8,6 +8,7 @@ import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionStats;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.OrderStamp;
@@ -86,7 +87,7 @@ public final class RowReader {
     }
 
     /** Returns the sorted names of all fields in any row. This reads every row. */
-    public List<String> fieldNames() throws IOException {
+    public List<String> fieldNames(RequestMemory memory) throws IOException {
         var names = new TreeSet<String>();
         for (int p = 0; p < rows.length; p++) {
             ViewPart part = parts.get(p);
@@ -94,7 +95,9 @@ public final class RowReader {
                 if (part.isStored(row)) {
                     byte[] fields = rows[p].fields(row);
                     pacer.read(fields.length);
-                    names.addAll(Fields.trusted(fields).toMap().keySet());
+                    for (String name : Fields.trusted(fields).toMap().keySet()) {
+                        if (names.add(name)) memory.countHeap(CollectionStats.fieldNameBytes(name));
+                    }
                 }
             }
         }
