@@ -100,7 +100,7 @@ public final class StateDocument {
     }
 
     /**
-     * Returns the document for an image.
+     * Returns the document for an image, without the hidden collections.
      *
      * @param withTables whether to include the group of every bucket of each collection
      */
@@ -118,10 +118,8 @@ public final class StateDocument {
         document.put("next_collection_id", image.nextCollectionId());
         document.put("databases", List.copyOf(image.databases()));
         var collections = new TreeMap<String, Object>();
-        image.collections()
-                .forEach(
-                        (name, collection) ->
-                                collections.put(name, collection(collection, withTables)));
+        for (CollectionImage collection : image.visibleCollections())
+            collections.put(collection.name().toString(), collection(collection, withTables));
         document.put("collections", collections);
         document.put(
                 "shard_groups",

@@ -112,6 +112,27 @@ class StateDocumentTest {
     }
 
     @Test
+    void aHiddenCollectionIsStoredButNotListed() {
+        CollectionImage visible = IMAGE.collections().firstEntry().getValue();
+        var hidden =
+                new CollectionImage(
+                        new CollectionId(IMAGE.nextCollectionId()),
+                        new CollectionName(visible.name().database(), "loading", 7),
+                        2,
+                        ElementType.FLOAT32,
+                        null,
+                        visible.indexMode(),
+                        visible.indexParameters(),
+                        visible.table(),
+                        0);
+        ClusterImage image = IMAGE.apply(new MetadataRecord.CollectionDeclared(hidden));
+
+        assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
+        assertThat(StateDocument.of(image, false).get("collections"))
+                .isEqualTo(StateDocument.of(IMAGE, false).get("collections"));
+    }
+
+    @Test
     void propertiesRoundTrip() {
         var change =
                 new PropertyChange(
