@@ -2,7 +2,6 @@ package io.lynse.snapshots;
 
 import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
-import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
@@ -89,7 +88,6 @@ final class CollectionLoader {
                             backend.catalog()
                                     .updateProperties(name, properties, List.of(), deadline));
         }
-        calls.run((_, deadline) -> requireAllRows(deadline));
         return id;
     }
 
@@ -102,15 +100,6 @@ final class CollectionLoader {
                 new io.lynse.model.CollectionDefinition(
                         definition.spec(), mode, definition.indexParameters(), List.of(), Map.of()),
                 deadline);
-    }
-
-    /** A forced promotion or the restore of a group can lose rows during the load. */
-    private void requireAllRows(Deadline deadline) {
-        long rows = backend.reads().stats(name, false, BackendCalls.strong(), deadline).rows();
-        if (rows == source.rowCount()) return;
-        throw new LynseException(
-                new LynseError.Conflict(
-                        "%d of %d rows were stored".formatted(rows, source.rowCount())));
     }
 
     private void add(PortableRow row) {

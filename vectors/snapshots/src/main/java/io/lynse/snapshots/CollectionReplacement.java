@@ -7,6 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSwitch;
+import io.lynse.model.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ final class CollectionReplacement {
     private final CollectionName hidden;
     private final @Nullable CollectionId replaced;
     private @Nullable CollectionId loaded;
+    private long loadedRows;
 
     /**
      * Prepares to replace the collection that has the name now, if there is one.
@@ -44,25 +46,54 @@ final class CollectionReplacement {
         long load = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         this.hidden = new CollectionName(name.database(), name.collection(), load);
         catalog.refresh();
-        this.replaced =
-                catalog.collectionExists(name) ? catalog.describeCollection(name).id() : null;
+        this.replaced = currentId();
+    }
+
+    private @Nullable CollectionId currentId() {
+        return catalog.collectionExists(name) ? catalog.describeCollection(name).id() : null;
     }
 
     /** Fills the hidden collection, and removes it after a failure. */
     void load(CollectionSource source) {
         try {
             loaded = new CollectionLoader(backend, calls, hidden, source).load();
+            loadedRows = source.rowCount();
         } catch (RuntimeException failed) {
             boolean _ = abandon();
             throw unchanged(failed);
         }
     }
 
+    /** Throws if {@link #commit} would be refused now, apart from an alias with the name. */
+    void requireCommittable() {
+        var change = new CollectionSwitch(Objects.requireNonNull(loaded), replaced);
+        try {
+            var error = change.validationError(name, currentId(), false);
+            if (error.isPresent()) throw new LynseException(error.get());
+            calls.run((_, deadline) -> requireAllRows(deadline));
+        } catch (LynseException failed) {
+            throw unchanged(failed);
+        }
+    }
+
+    /** A forced promotion or the restore of a group can lose rows until the switch. */
+    private void requireAllRows(Deadline deadline) {
+        long rows = backend.reads().stats(hidden, false, BackendCalls.strong(), deadline).rows();
+        if (rows == loadedRows) return;
+        throw new LynseException(
+                new LynseError.Conflict("%d of %d rows were stored".formatted(rows, loadedRows)));
+    }
+
     /** Makes the loaded collection visible. */
     void commit() {
         var change = new CollectionSwitch(Objects.requireNonNull(loaded), replaced);
         try {
-            calls.run((_, deadline) -> catalog.switchCollection(change, deadline));
+            calls.run(
+                    (_, deadline) -> {
+                        // An earlier attempt may already have switched.
+                        if (catalog.collectionExists(hidden)) requireAllRows(deadline);
+                        catalog.switchCollection(change, deadline);
+                    });
         } catch (LynseException failed) {
             // A switch with a lost response can take effect until the load is abandoned.
             if (abandon() && !mayBeVisible()) throw unchanged(failed);

@@ -215,7 +215,8 @@ public final class SnapshotService {
                     sources.forEach((name, source) -> verify(name, source, from));
                     requireReplaceable(database, overwrite);
                     requireLoadSupport();
-                    new DatabaseReplacement(backend, markers, calls, database).run(sources);
+                    new DatabaseReplacement(backend, markers, calls, database)
+                            .run(sources, overwrite);
                 });
     }
 

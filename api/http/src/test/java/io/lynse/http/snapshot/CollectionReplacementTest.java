@@ -141,6 +141,36 @@ class CollectionReplacementTest {
     }
 
     @Test
+    void aDatabaseRestoreKeepsACollectionThatIsCreatedDuringTheLoad() {
+        service.snapshotDatabase("db", location("all"));
+        var created = new CollectionName("copy", "created");
+        // The second restore starts with an earlier collection of that name.
+        for (boolean overwrite : List.of(false, true)) {
+            after.put("writeBlob", () -> recreate(created, "new"));
+
+            service.restoreDatabase("copy", location("all"), overwrite);
+
+            assertThat(keys(created)).containsExactly("new");
+        }
+    }
+
+    @Test
+    void aDatabaseRestoreSwitchesNothingIfATargetIsCreatedDuringTheLoad() {
+        service.snapshotDatabase("db", location("all"));
+        for (String step : List.of("createDatabase", "writeBlob")) {
+            var created = new CollectionName("after-" + step, TARGET.collection());
+            after.put(step, () -> recreate(created, "new"));
+
+            assertConflict(
+                    () -> service.restoreDatabase(created.database(), location("all"), false));
+
+            assertThat(keys(created)).containsExactly("new");
+            assertThat(data.listCollections(created.database())).hasSize(1);
+            assertThat(data.listLoads()).isEmpty();
+        }
+    }
+
+    @Test
     void theOldContentsAreServedUntilTheSwitch() {
         after.put("writeBlob", () -> assertThat(keys(TARGET)).containsExactly("old"));
 

@@ -353,6 +353,25 @@ class SnapshotServiceTest {
     }
 
     @Test
+    void aRepeatedSwitchRefusesALoadThatHasLostRows() {
+        service.snapshotCollection(SOURCE, snapshot("a"));
+        List<Object> before = content(SOURCE);
+        hooks.put(
+                "switchCollection",
+                () -> {
+                    hooks.clear();
+                    // The compaction removes rows, as a forced promotion can.
+                    data.compact(data.listLoads().getFirst(), DEADLINE);
+                    fail(new LynseError.Unavailable("failover", Duration.ZERO));
+                });
+        assertFails(
+                () -> service.restoreCollection(SOURCE, snapshot("a"), true),
+                LynseError.Conflict.class,
+                "did not change");
+        assertThat(content(SOURCE)).isEqualTo(before);
+    }
+
+    @Test
     void retriesATransientError() {
         service.snapshotCollection(SOURCE, snapshot("a"));
         hooks.put(
