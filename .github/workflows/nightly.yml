@@ -49,7 +49,7 @@ jobs:
           - python-client documents qdrant shippers openapi large-bodies
           - long large-demo
           - linearizability alerts
-          - faults
+          - faults restores
           - release upgrade
           - soak
           - overload

@@ -132,6 +132,15 @@
         <test>OverloadRun</test>
       </properties>
     </profile>
+    <!-- mvn -Prestores -Dlynse.seeds=20 -Dlynse.seed=1 verify -->
+    <profile>
+      <id>restores</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <skipITs>true</skipITs>
+        <test>RestoreOracleRun</test>
+      </properties>
+    </profile>
     <!-- mvn -Palerts verify -->
     <profile>
       <id>alerts</id>

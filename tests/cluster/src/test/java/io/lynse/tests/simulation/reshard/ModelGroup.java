@@ -127,7 +127,7 @@ final class ModelGroup {
                     for (Key key : keys) {
                         Value old = part.values().get(key);
                         Value next = write.applyTo(old);
-                        oracle.onApplied(write, key, old, next);
+                        oracle.onApplied(id, write, key, old, next);
                         if (!Objects.equals(old, next)) set(part, key, next);
                     }
                     return Reply.DONE;

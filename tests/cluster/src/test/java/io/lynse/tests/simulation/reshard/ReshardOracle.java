@@ -1,7 +1,10 @@
 package io.lynse.tests.simulation.reshard;
 
+import io.lynse.tests.restore.oracle.CollectionHistory;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
+import io.lynse.tests.restore.oracle.CollectionHistory.State;
 import io.lynse.tests.simulation.Violation;
 import io.lynse.tests.simulation.World;
 
@@ -20,24 +23,12 @@ import java.util.Set;
  */
 final class ReshardOracle {
 
-    /** The state of a key after one write. */
-    private static final class State {
-        final @Nullable Value value;
-        long acknowledgedAt = Long.MAX_VALUE;
-
-        State(@Nullable Value value) {
-            this.value = value;
-        }
-    }
-
-    private record CollectionKey(CollectionId origin, Key key) {}
-
     private record WrittenKey(long write, Key key) {}
 
     private final World world;
     private final ModelMetadata metadata;
-    private final Map<CollectionKey, List<State>> histories = new HashMap<>();
-    private final Map<WrittenKey, State> applied = new HashMap<>();
+    private final Map<CollectionId, CollectionHistory<Key, Value>> histories = new HashMap<>();
+    private final Map<WrittenKey, State<Value>> applied = new HashMap<>();
     private final Set<WrittenKey> refused = new HashSet<>();
     private final Map<Long, CollectionId> firstGenerations = new HashMap<>();
     private final Set<Long> retried = new HashSet<>();
@@ -69,23 +60,22 @@ final class ReshardOracle {
                         .noneMatch(generation -> generation.id().equals(first));
     }
 
-    void onApplied(Write write, Key key, @Nullable Value old, @Nullable Value next) {
+    void onApplied(ShardGroupId group, Write write, Key key, @Nullable Value old, @Nullable Value next) {
         var written = new WrittenKey(write.number(), key);
-        var state = new State(next);
-        if (applied.putIfAbsent(written, state) != null && !isRetriedAfterGracePeriod(write))
+        if (applied.containsKey(written) && !isRetriedAfterGracePeriod(write))
             throw new Violation("a write is applied at most once", write + " to " + key);
         if (refused.contains(written))
             throw new Violation("a refused write is never applied", write + " to " + key);
         requireLatest(write.origin(), key, old);
-        history(write.origin(), key).add(state);
+        applied.putIfAbsent(written, history(write.origin()).write(key, next, Set.of(group)));
     }
 
     void onAcknowledged(Write write, List<Key> keys) {
         for (Key key : keys) {
-            State state = applied.get(new WrittenKey(write.number(), key));
+            State<Value> state = applied.get(new WrittenKey(write.number(), key));
             if (state == null)
                 throw new Violation("an acknowledged write was applied", write + " to " + key);
-            state.acknowledgedAt = Math.min(state.acknowledgedAt, world.now());
+            state.acknowledge(world.now());
         }
     }
 
@@ -104,7 +94,7 @@ final class ReshardOracle {
     }
 
     private void requireLatest(CollectionId origin, Key key, @Nullable Value actual) {
-        Value expected = history(origin, key).getLast().value;
+        Value expected = history(origin).latest(key);
         if (Objects.equals(actual, expected)) return;
         throw new Violation(
                 isVisible(actual) && !isVisible(expected)
@@ -120,25 +110,12 @@ final class ReshardOracle {
             List<Key> keys,
             Map<Key, Value> contents,
             long time) {
-        for (Key key : keys) {
-            Value actual = contents.get(key);
-            for (State state : history(origin, key).reversed()) {
-                if (Objects.equals(state.value, actual)) break;
-                if (state.acknowledgedAt < time)
-                    throw new Violation(invariant, key + " is " + actual + ", not " + state.value);
-            }
-        }
-    }
+history(origin).require(invariant, keys, contents, _ -> time);
+}
 
-    private List<State> history(CollectionId origin, Key key) {
-        return histories.computeIfAbsent(
-                new CollectionKey(origin, key),
-                _ -> {
-                    var absent = new State(null);
-                    absent.acknowledgedAt = Long.MIN_VALUE;
-                    return new ArrayList<>(List.of(absent));
-                });
-    }
+CollectionHistory<Key, Value> history(CollectionId origin) {
+return histories.computeIfAbsent(origin, _ -> new CollectionHistory<>(ModelClients.KEYS));
+}
 
     private static boolean isVisible(@Nullable Value value) {
         return value != null && !value.deleted();
