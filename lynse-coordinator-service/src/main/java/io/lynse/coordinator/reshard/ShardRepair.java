@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  *
  * @param wanted returns false if the repair must stop
  */
-record ShardRepair(
+public record ShardRepair(
         GenerationCalls calls,
         CollectionImage collection,
         ShardRepairPlan plan,
@@ -37,7 +37,7 @@ record ShardRepair(
     private static final int PAGE_KEYS = 4_096;
 
     /** Returns when the shards are open. */
-    void run() {
+    public void run() {
         // The copies carry the used ids, so the creation needs no source.
         CollectionImage current = collection.withResharding(null);
         plan.shards().forEach((shard, access) -> calls.create(shard, current, access, nextStep()));

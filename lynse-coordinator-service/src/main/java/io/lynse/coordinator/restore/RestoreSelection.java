@@ -25,13 +25,13 @@ import java.util.stream.Stream;
  *
  * @param losses describes what the restore leaves out
  */
-record RestoreSelection(StoredBackup state, ClusterImage image, List<String> losses) {
+public record RestoreSelection(StoredBackup state, ClusterImage image, List<String> losses) {
     /**
      * Reads the catalogs of a state's checkpoints, and applies {@link RestoreDecision}. Blocks.
      *
      * @param skipped describes the unusable objects that the selection of the state has skipped
      */
-    static RestoreSelection read(ObjectStore store, StoredBackup selected, List<String> skipped) {
+    public static RestoreSelection read(ObjectStore store, StoredBackup selected, List<String> skipped) {
         StoredImage stored = Objects.requireNonNull(selected.image());
         ClusterImage image = decode(store, stored);
         var sources = new RestoreSources(store);

@@ -28,7 +28,7 @@ import java.util.Set;
  * of a collection, which fixes its dimension, and the creation of a vector field. Any coordinator
  * can repeat this step, so it survives a change of leader.
  */
-final class RestoredCatalog {
+public final class RestoredCatalog {
     private static final Logger log = LoggerFactory.getLogger(RestoredCatalog.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -96,7 +96,7 @@ final class RestoredCatalog {
     }
 
     /** Returns whether a replaced or an incomplete shard would still accept a write. */
-    private static boolean hasOutdatedAccess(ClusterImage image, GroupCatalog catalog) {
+    public static boolean hasOutdatedAccess(ClusterImage image, GroupCatalog catalog) {
         for (CollectionImage collection : image.collections().values()) {
             if (IncompleteShards.mustClose(
                     collection, collection.id(), catalog.accessOf(collection.id()))) return true;

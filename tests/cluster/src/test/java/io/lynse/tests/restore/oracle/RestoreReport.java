@@ -23,7 +23,7 @@ public record RestoreReport(
         missing = List.copyOf(missing);
     }
 
-    long timeOf(ShardGroupId group) {
+    public long timeOf(ShardGroupId group) {
         return completeUntil.getOrDefault(group, Long.MIN_VALUE);
     }
 

@@ -141,6 +141,8 @@ final class PlantedBugs {
         ALL.put("imageShowsSwitch", ReshardBugs.ImageShowsSwitch::new);
         ALL.put("backupSpansSwitch", ReshardBugs.BackupSpansSwitch::new);
         ALL.put("cancelAfterRecovery", ReshardBugs.CancelAfterRecovery::new);
+ALL.put("restoreIgnoresSwitch", ReshardBugs.RestoreIgnoresSwitch::new);
+ALL.put("incompleteShardCreatedEmpty", ReshardBugs.IncompleteShardCreatedEmpty::new);
     }
 
     /** Runs one seed with the named bug, in the simulation that covers the bug. */

@@ -1,5 +1,8 @@
 package io.lynse.tests.simulation.bugs;
 
+import java.util.Objects;
+import io.lynse.metadata.wire.ImageWire;
+import io.lynse.coordinator.restore.RestoreSelection;
 import io.lynse.coordinator.reshard.GenerationPart;
 import io.lynse.coordinator.reshard.ReshardingRun.Stage;
 import io.lynse.coordinator.reshard.Step;
@@ -214,6 +217,29 @@ final class ReshardBugs {
                     .orElse(decision);
         }
     }
+
+// ---- restores
+
+/** A restore ignores a switch that only some checkpoints show, and overwrites their shards. */
+static final class RestoreIgnoresSwitch extends ReshardBug {
+@Override
+public ClusterImage imageToRestore(RestoreSelection selection) {
+return ImageWire.fromBytes(Objects.requireNonNull(selection.state().image()).content());
+}
+}
+
+/** The reconciliation treats every generation as a first one, so it creates a missing shard empty. */
+static final class IncompleteShardCreatedEmpty extends ReshardBug {
+@Override
+public ClusterImage imageToReconcile(ClusterImage image) {
+ClusterImage seen = image;
+for (CollectionImage each : image.collections().values()) {
+if (each.id().equals(each.origin())) continue;
+seen = seen.apply(new MetadataRecord.CollectionDeclared(new CollectionImage(each.id(), each.name(), each.dimension(), each.elementType(), each.description(), each.indexMode(), each.indexParameters(), each.table(), each.nextId(), each.vectorFields(), each.aliases(), each.properties(), each.id(), each.resharding())));
+}
+return seen;
+}
+}
 
     /** The checksums always match. */
     private abstract static class WithoutChecksum extends ReshardBug {

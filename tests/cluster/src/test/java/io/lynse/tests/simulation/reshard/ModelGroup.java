@@ -39,6 +39,9 @@ final class ModelGroup {
 
     /** What the group stores of one generation. */
     record Part(CollectionId id, CollectionAccess access, SortedMap<Key, Value> values) {
+@Override
+public String toString() { return id + " " + access.mode() + "@" + access.version(); }
+
         Part copy() {
             return new Part(id, access, new TreeMap<>(values));
         }

@@ -80,7 +80,7 @@ final class ModelLeader {
             case Reconciliation.Step.ConfirmImage() ->
                     process.confirmImage(
                             image -> {
-                                reconciliation.onImageConfirmed(image);
+                                reconciliation.onImageConfirmed(cluster.bug.imageToReconcile(image));
                                 proceed.run();
                             },
                             abandon);

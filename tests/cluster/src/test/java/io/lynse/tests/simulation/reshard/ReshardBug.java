@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation.reshard;
 
+import io.lynse.coordinator.restore.RestoreSelection;
 import io.lynse.coordinator.reshard.ReshardingRun;
 import io.lynse.coordinator.reshard.Step;
 import io.lynse.coordinator.routing.GenerationWrite;
@@ -57,6 +58,11 @@ public class ReshardBug extends PlantedBug {
     public ClusterImage imageToUpload(ClusterImage image) {
         return ReshardingRules.forRestore(image);
     }
+
+public ClusterImage imageToRestore(RestoreSelection selection) { return selection.image(); }
+
+/** Returns the image with which the leader compares the groups' catalogs. */
+public ClusterImage imageToReconcile(ClusterImage image) { return image; }
 
     /** Returns whether a backup uploads the checkpoints again. */
     public boolean repeatsBackup(ClusterImage before, ClusterImage after) {

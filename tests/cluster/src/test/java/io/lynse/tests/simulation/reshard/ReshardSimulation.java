@@ -57,7 +57,11 @@ public final class ReshardSimulation {
         CLIENT_RETRY,
         RETRY_ANSWERED_BY_CLOSED_SOURCE,
         READ_REJECTED,
-        RESTORE,
+RESTORE,
+RESTORE_WITH_CORRUPTION,
+LOSS_NAMED,
+SHARD_COPIED_AGAIN,
+SHARD_REPAIRED_WITH_LOSS,
         BACKUP,
         BACKUP_REPEATED,
         METADATA_RECOVERY,
@@ -122,6 +126,7 @@ public final class ReshardSimulation {
         repeat(400 * World.MILLI, this::operate);
         repeat(random.between(300, 1_500) * World.MILLI, this::injectFault);
         repeat(1_500 * World.MILLI, () -> restores.backUp(leader));
+repeat(1_000 * World.MILLI, restores::wipe);
         for (ModelGroup group : cluster.groups()) {
             Runnable upload = () -> cluster.store.upload(group);
             repeat(random.between(100, 1_500) * World.MILLI, upload);
@@ -152,6 +157,8 @@ public final class ReshardSimulation {
             boolean wider = after.table().groups().size() > before.table().groups().size();
             cluster.count(wider ? Count.WIDENED : Count.NARROWED);
             oracle.requireLatest(after.origin(), cluster.contents(after));
+// A slow upload leaves the checkpoints on both sides of the switch.
+maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATION_MAX / 2));
             maybeSoon(0.3, 2 * World.MILLI, () -> leader.uploadImage(_ -> {}, () -> {}));
         }
         if (after.resharding().phase() == Phase.SEALING) {
