@@ -21,11 +21,12 @@ import java.util.function.Predicate;
 /**
  * The generations in one group's checkpoint.
  *
+ * @param nextCollectionId exceeds the id of every generation that the group has ever stored
  * @param wasCreated tests whether the group has ever stored a generation, even if it was dropped
  */
 public record CheckpointCatalog(
-        Map<CollectionId, Shard> shards, Predicate<CollectionId> wasCreated) {
-    static final CheckpointCatalog EMPTY = new CheckpointCatalog(Map.of(), _ -> false);
+        Map<CollectionId, Shard> shards, long nextCollectionId, Predicate<CollectionId> wasCreated) {
+    static final CheckpointCatalog EMPTY = new CheckpointCatalog(Map.of(), 0, _ -> false);
 
     /**
      * The header of the storage module's {@code CatalogFile}. The manifest has its own checksum.
@@ -92,8 +93,7 @@ public record CheckpointCatalog(
         }
         long nextId = state.getNextCollectionId();
         var skipped = state.getSkippedCollectionIdsList();
-        return new CheckpointCatalog(
-                shards,
+        return new CheckpointCatalog(shards, nextId,
                 id ->
                         id.value() < nextId
                                 && skipped.stream()

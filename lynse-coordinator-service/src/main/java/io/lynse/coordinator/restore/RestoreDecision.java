@@ -143,6 +143,16 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                 .toList();
     }
 
+/**
+ * Returns whether a checkpoint has a change that later metadata has decided. If the newest images
+ * are lost, whole reshardings can lie between, and the group may have dropped their generations.
+ */
+static boolean reflectsLaterMetadata(ClusterImage image, CheckpointCatalog catalog) {
+return catalog.nextCollectionId() > image.nextCollectionId()
+|| catalog.shards().values().stream().anyMatch(shard -> shard.access().version() > image.metaEpoch())
+|| image.collections().values().stream().flatMap(collection -> collection.generations().stream()).anyMatch(generation -> catalog.hasDropped(generation.id()));
+}
+
     /** Names every collection that has a shard in the group. */
     static List<Loss> ofGroup(ClusterImage image, ShardGroupId group, Cause cause) {
         return image.visibleCollections().stream()

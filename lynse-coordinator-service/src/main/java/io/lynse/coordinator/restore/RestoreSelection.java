@@ -1,5 +1,6 @@
 package io.lynse.coordinator.restore;
 
+import java.util.function.Predicate;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.restore.RestoreDecision.Cause;
 import io.lynse.coordinator.restore.RestoreDecision.Loss;
@@ -35,7 +36,7 @@ public record RestoreSelection(StoredBackup state, ClusterImage image, List<Stri
         StoredImage stored = Objects.requireNonNull(selected.image());
         ClusterImage image = decode(store, stored);
         var sources = new RestoreSources(store);
-        StoredBackup limited = sources.limitedToImage(selected, image.nextCollectionId());
+boolean imageIsSuperseded = !skipped.isEmpty() && sources.isSuperseded(stored);
         var losses = new LinkedHashSet<Loss>();
         var manifests = new ArrayList<StoredManifest>();
         var catalogs = new HashMap<ShardGroupId, CheckpointCatalog>();
@@ -44,13 +45,13 @@ public record RestoreSelection(StoredBackup state, ClusterImage image, List<Stri
             ShardGroupId group = newest.group();
             StoredManifest manifest = newest;
             CheckpointCatalog catalog = CheckpointCatalog.read(store, newest);
-            if (losses.addAll(RestoreDecision.newerThanImage(image, group, catalog))) {
-                manifest = limited.manifest(group).orElseThrow();
-                catalog = CheckpointCatalog.read(store, manifest);
-                if (!RestoreDecision.newerThanImage(image, group, catalog).isEmpty())
-                    manifest = manifest.completeAtMostUntil(stored.created());
-            }
-            if (!manifest.key().equals(newest.key())
+losses.addAll(RestoreDecision.newerThanImage(image, group, catalog));
+Predicate<CheckpointCatalog> usable = each -> imageIsSuperseded ? !RestoreDecision.reflectsLaterMetadata(image, each) : RestoreDecision.newerThanImage(image, group, each).isEmpty();
+if (!usable.test(catalog)) {
+manifest = sources.newestBefore(newest, each -> usable.test(CheckpointCatalog.read(store, each))).orElseGet(() -> newest.completeAtMostUntil(stored.created()));
+catalog = CheckpointCatalog.read(store, manifest);
+}
+if (!manifest.key().equals(newest.key())
                     || (!skipped.isEmpty() && new BucketReader(store).isSuperseded(manifest)))
                 older.add(group);
             manifests.add(manifest);

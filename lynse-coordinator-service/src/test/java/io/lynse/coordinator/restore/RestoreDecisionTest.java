@@ -1,5 +1,7 @@
 package io.lynse.coordinator.restore;
 
+import io.lynse.coordinator.restore.RestoreDecision;
+import io.lynse.coordinator.restore.CheckpointCatalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.ReshardImages;
@@ -63,7 +65,7 @@ class RestoreDecisionTest {
                         SG0,
                         catalog(Map.of(SOURCE, retired, TARGET, open)),
                         SG1,
-                        new CheckpointCatalog(Map.of(), TARGET::equals));
+                        new CheckpointCatalog(Map.of(), TARGET.value() + 1, TARGET::equals));
         assertThat(RestoreDecision.of(sealing.image(), catalogs).image())
                 .isEqualTo(sealing.image());
     }
@@ -121,6 +123,16 @@ class RestoreDecisionTest {
                 .containsExactly(new Loss(NAME, SG1, Cause.INCOMPLETE_SHARD));
     }
 
+@Test
+@Test
+void aDroppedGenerationShowsThatACheckpointIsAheadOfTheImage() {
+var droppedSource = new CheckpointCatalog(Map.of(), SOURCE.value() + 1, SOURCE::equals);
+var droppedTarget = new CheckpointCatalog(Map.of(), TARGET.value() + 1, TARGET::equals);
+assertThat(RestoreDecision.reflectsLaterMetadata(created.image(), droppedSource)).isTrue();
+assertThat(RestoreDecision.reflectsLaterMetadata(created.image(), droppedTarget)).isTrue();
+assertThat(RestoreDecision.reflectsLaterMetadata(sealing.image(), catalog(Map.of(TARGET, open)))).isFalse();
+}
+
     private static RestoreDecision decide(
             ReshardImages stored,
             Map<CollectionId, CollectionAccess> first,
@@ -132,6 +144,6 @@ class RestoreDecisionTest {
     private static CheckpointCatalog catalog(Map<CollectionId, CollectionAccess> access) {
         var shards = new HashMap<CollectionId, CheckpointCatalog.Shard>();
         access.forEach((id, each) -> shards.put(id, new CheckpointCatalog.Shard(NAME, each)));
-        return new CheckpointCatalog(shards, access::containsKey);
+        return new CheckpointCatalog(shards, TARGET.value() + 1, access::containsKey);
     }
 }

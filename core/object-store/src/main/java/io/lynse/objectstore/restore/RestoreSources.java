@@ -1,5 +1,7 @@
 package io.lynse.objectstore.restore;
 
+import io.lynse.objectstore.layout.StoredImage;
+import java.util.function.Predicate;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketLayout;
@@ -22,7 +24,6 @@ import java.util.stream.Collectors;
 /** Finds the state that an empty node or cluster restores. All methods block. */
 public final class RestoreSources {
     private static final int OLDER_MANIFESTS_MAX = 100;
-    private static final String COLLECTIONS = "collections/";
 
     private final ObjectStore store;
     private final BucketReader reader;
@@ -211,58 +212,32 @@ public final class RestoreSources {
                 .formatted(each.cluster(), each.cluster(), each.lastUpload(), history);
     }
 
-    /**
-     * Returns the state with manifests that its image can describe. A manifest can have a
-     * collection that was created after the image was stored. Such a collection has no routing
-     * table, so the group's newest manifest without it is used, if there is one.
-     *
-     * @param nextCollectionId the first collection id that the image has not allocated
-     */
-    public StoredBackup limitedToImage(StoredBackup state, long nextCollectionId) {
-        List<StoredManifest> manifests =
-                state.manifests().stream()
-                        .map(
-                                each ->
-                                        unknownCollections(each, nextCollectionId).isEmpty()
-                                                ? each
-                                                : older(each, nextCollectionId).orElse(each))
-                        .toList();
-        return new StoredBackup(
-                state.cluster(), state.name(), state.created(), state.image(), manifests);
-    }
+/** Returns whether the store has a later image of the same cluster, usable or not. */
+public boolean isSuperseded(StoredImage image) {
+return store.list(BucketLayout.imagesPrefix(image.cluster())).stream().map(ObjectStore.ObjectInfo::key)
+.anyMatch(key -> key.compareTo(image.key()) > 0 && BucketLayout.parse(key).isPresent());
+}
 
-    private Optional<StoredManifest> older(StoredManifest newest, long nextCollectionId) {
-        return store
-                .list(BucketLayout.groupPrefix(newest.cluster(), newest.group()))
-                .reversed()
-                .stream()
-                .map(ObjectStore.ObjectInfo::key)
-                .filter(key -> key.compareTo(newest.key()) < 0)
-                .filter(key -> BucketLayout.parse(key).orElse(null) instanceof ManifestKey)
-                .limit(OLDER_MANIFESTS_MAX)
-                .map(reader::manifest)
-                .filter(each -> unknownCollections(each, nextCollectionId).isEmpty())
-                .findFirst();
-    }
-
-    /**
-     * Returns the ids from {@code nextCollectionId} up that have files in the manifest. The ids of
-     * log streams and blob companions have 19 digits, and are ignored.
-     */
-    private static List<Long> unknownCollections(StoredManifest manifest, long nextCollectionId) {
-        return manifest.files().stream()
-                .map(each -> each.file().path())
-                .filter(path -> path.matches(COLLECTIONS + "\\d{1,18}/.*"))
-                .map(
-                        path ->
-                                Long.valueOf(
-                                        path.substring(
-                                                COLLECTIONS.length(),
-                                                path.indexOf('/', COLLECTIONS.length()))))
-                .filter(id -> id >= nextCollectionId)
-                .distinct()
-                .toList();
-    }
+/**
+ * Returns the group's newest manifest that precedes the given one and meets a condition. Skips a
+ * manifest if it, or an object that the condition reads, is corrupt or missing.
+ */
+public Optional<StoredManifest> newestBefore(StoredManifest newest, Predicate<StoredManifest> condition) {
+List<String> keys = store.list(BucketLayout.groupPrefix(newest.cluster(), newest.group())).reversed().stream()
+.map(ObjectStore.ObjectInfo::key)
+.filter(key -> key.compareTo(newest.key()) < 0)
+.filter(key -> BucketLayout.parse(key).orElse(null) instanceof ManifestKey)
+.limit(OLDER_MANIFESTS_MAX).toList();
+for (String key : keys) {
+try {
+StoredManifest manifest = reader.manifest(key);
+if (condition.test(manifest)) return Optional.of(manifest);
+} catch (ObjectStoreException failed) {
+if (failed.failure() != StoreFailure.CORRUPT && failed.failure() != StoreFailure.MISSING) throw failed;
+}
+}
+return Optional.empty();
+}
 
     private static ObjectStoreException refused(String message) {
         return new ObjectStoreException(StoreFailure.MISCONFIGURED, message, null);

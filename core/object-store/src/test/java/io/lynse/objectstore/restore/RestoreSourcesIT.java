@@ -1,5 +1,7 @@
 package io.lynse.objectstore.restore;
 
+import io.lynse.objectstore.restore.GuardedObjectStore;
+import io.lynse.objectstore.restore.RestoreSources;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,15 +97,15 @@ class RestoreSourcesIT {
     }
 
     @Test
-    void aManifestWithACollectionThatTheImageLacksIsReplacedByAnOlderOne() {
-        publish(store, "a", 1, 1);
-        StoredManifest known = publish(store, "a", 2, 2);
-        StoredManifest newest = publish(store, "a", 3, 3);
-        StoredBackup state = sources.select("", NOW);
-        assertThat(sources.limitedToImage(state, 4).manifests()).containsExactly(newest);
-        assertThat(sources.limitedToImage(state, 3).manifests()).containsExactly(known);
-        assertThat(sources.limitedToImage(state, 1).manifests()).containsExactly(newest);
-    }
+void theSearchForAnOlderManifestSkipsCorruptOnes() {
+StoredManifest oldest = publish(store, "a", 1, 1);
+StoredManifest known = publish(store, "a", 2, 2);
+store.put(publish(store, "a", 3, 2).key(), new byte[3]);
+StoredManifest newest = publish(store, "a", 4, 3);
+assertThat(sources.newestBefore(newest, _ -> true)).contains(known);
+assertThat(sources.newestBefore(newest, oldest::equals)).contains(oldest);
+assertThat(sources.newestBefore(newest, newest::equals)).isEmpty();
+}
 
     @Test
     void onlyThePrefixesOwnerAndItsSuccessorsUpload() {
