@@ -29,6 +29,7 @@ final class ModelLeader {
 
     final ModelCoordinator process;
     final LeaseEpoch lease;
+final ModelLoads loads;
     private final ModelCluster cluster;
     private @Nullable ModelRun run;
 
@@ -37,6 +38,7 @@ final class ModelLeader {
         this.cluster = cluster;
         lease = cluster.metadata.acquireLease();
         process = new ModelCoordinator(cluster);
+loads = new ModelLoads(cluster, this);
         process.schedule(0, this::startRun);
         cluster.groups().forEach(this::reconcileLater);
         uploadImageLater();
@@ -53,6 +55,7 @@ final class ModelLeader {
             run = new ModelRun(cluster, this, collection);
             run.start();
         }
+loads.cleanUp();
         process.schedule(POLL_INTERVAL, this::startRun);
     }
 

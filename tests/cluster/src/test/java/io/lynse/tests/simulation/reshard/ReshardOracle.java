@@ -31,6 +31,7 @@ final class ReshardOracle {
     private final Map<WrittenKey, State<Value>> applied = new HashMap<>();
     private final Set<WrittenKey> refused = new HashSet<>();
     private final Map<Long, CollectionId> firstGenerations = new HashMap<>();
+private final Map<CollectionId, Map<Key, Value>> snapshotsByLoad = new HashMap<>();
     private final Set<Long> retried = new HashSet<>();
 
     ReshardOracle(World world, ModelMetadata metadata) {
@@ -41,6 +42,16 @@ final class ReshardOracle {
     void onStarted(Write write, CollectionImage collection) {
         firstGenerations.put(write.number(), collection.id());
     }
+
+void onLoadStarted(CollectionId hidden, Map<Key, Value> snapshot) { snapshotsByLoad.put(hidden, snapshot); }
+
+void onLoadSwitched(CollectionId replacedOrigin, CollectionImage loaded) {
+histories.put(loaded.origin(), history(replacedOrigin).load(Objects.requireNonNull(snapshotsByLoad.get(loaded.id())), key -> Key.partition(loaded, List.of(key)).keySet()));
+}
+
+void onLoadAcknowledged(CollectionImage loaded) {
+history(loaded.origin()).loadedStates().forEach(state -> state.acknowledge(world.now()));
+}
 
     void onRetried(Write write) {
         retried.add(write.number());

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * One run in which an operator reshards a collection repeatedly, under requests and faults. The
+ * One run in which an operator reshards a collection and loads snapshots into it, under requests and faults. The
  * production code decides the metadata commands, the steps of each run, the repairs of the
  * catalogs, the routing and the retries of writes.
  */
@@ -36,6 +36,9 @@ public final class ReshardSimulation {
     public enum Count {
         WIDENED,
         NARROWED,
+LOADED,
+LOADED_WHILE_RESHARDING,
+LOAD_ABANDONED,
         CANCELLED,
         CANCELLED_WHILE_SEALING,
         DROPPED_WHILE_RESHARDING,
@@ -84,6 +87,7 @@ SHARD_REPAIRED_WITH_LOSS,
     private final RestoreChecks restores;
     private final ModelClients clients;
     private ModelLeader leader;
+private Map<Key, Value> snapshot = Map.of();
     private ClusterImage previous = initialImage();
 
     private ReshardSimulation(long seed, ReshardBug bug, boolean printTrace) {
@@ -124,6 +128,7 @@ SHARD_REPAIRED_WITH_LOSS,
         createCollection();
         repeat(random.between(10, 50) * World.MILLI, clients::sendRequest);
         repeat(400 * World.MILLI, this::operate);
+if (random.chance(0.5)) repeat(1_000 * World.MILLI, this::loadSnapshot);
         repeat(random.between(300, 1_500) * World.MILLI, this::injectFault);
         repeat(1_500 * World.MILLI, () -> restores.backUp(leader));
 repeat(1_000 * World.MILLI, restores::wipe);
@@ -154,8 +159,12 @@ repeat(1_000 * World.MILLI, restores::wipe);
         maybeSoon(0.1, 50 * World.MILLI, restores::recoverMetadata);
         if (before == null || after == null || after.resharding() == null) return;
         if (!after.id().equals(before.id())) {
-            boolean wider = after.table().groups().size() > before.table().groups().size();
-            cluster.count(wider ? Count.WIDENED : Count.NARROWED);
+if (after.isLoaded()) {
+onLoadSwitched(before, after);
+} else {
+boolean wider = after.table().groups().size() > before.table().groups().size();
+cluster.count(wider ? Count.WIDENED : Count.NARROWED);
+}
             oracle.requireLatest(after.origin(), cluster.contents(after));
 // A slow upload leaves the checkpoints on both sides of the switch.
 maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATION_MAX / 2));
@@ -170,7 +179,25 @@ maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATIO
         }
     }
 
+private void onLoadSwitched(CollectionImage before, CollectionImage after) {
+cluster.count(before.resharding() == null ? Count.LOADED : Count.LOADED_WHILE_RESHARDING);
+oracle.onLoadSwitched(before.origin(), after);
+maybeSoon(0.3, 0, () -> cluster.store.failImageUploads(FAULT_DURATION_MAX / 2));
+maybeSoon(0.3, 2 * World.MILLI, this::injectFault);
+maybeSoon(0.5, FAULT_DURATION_MAX / 2, restores::wipe);
+}
+
     // ---- the operator
+
+/** Loads the previous snapshot, and takes the next one. */
+private void loadSnapshot() {
+CollectionImage collection = cluster.collection();
+if (collection == null) return;
+if (!snapshot.isEmpty()) leader.loads.load(snapshot, anySpec(), oracle);
+snapshot = cluster.contents(collection);
+}
+
+private CollectionSpec anySpec() { return new CollectionSpec(4, ElementType.FLOAT32, null, 1 + random.below(GROUPS)); }
 
     private void operate() {
         CollectionImage collection = cluster.collection();
@@ -189,8 +216,7 @@ maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATIO
     }
 
     private void createCollection() {
-        var spec = new CollectionSpec(4, ElementType.FLOAT32, null, 1 + random.below(GROUPS));
-        cluster.metadata.command(new Command.DeclareCollection(ModelCluster.NAME, spec, null));
+        cluster.metadata.command(new Command.DeclareCollection(ModelCluster.NAME, anySpec(), null));
     }
 
     private void cancel() {
@@ -265,7 +291,7 @@ maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATIO
         List<ShardGroupImage> groups =
                 IntStream.range(0, GROUPS).mapToObj(ReshardSimulation::group).toList();
         return ClusterImage.initial("simulated", BUCKETS, Durability.DEFAULT, groups)
-                .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING))
+                .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATOMIC_LOADS))
                 .apply(new MetadataRecord.DatabaseCreated(ModelCluster.NAME.database()));
     }
 

@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation.reshard;
 
+import io.lynse.model.CollectionId;
 import java.util.Objects;
 import java.util.function.Consumer;
 import io.lynse.metadata.ClusterImage;
@@ -37,6 +38,7 @@ record Reads(List<Key> readable, Map<Key, Value> contents) {}
 
 private final ModelCluster cluster;
 private final ModelRepair repair;
+private final Map<CollectionId, Map<ShardGroupId, List<Key>>> partitions = new HashMap<>();
 private boolean ready;
 
 RestoredCluster(ModelCluster original, World world, ClusterImage image, Map<ShardGroupId, Checkpoint> checkpoints) {
@@ -72,7 +74,7 @@ cluster.world.runUntil(cluster.world.now() + READ_INTERVAL);
 Reads read() {
 CollectionImage collection = collection();
 var reads = new Reads(new ArrayList<>(), new HashMap<>());
-Key.partition(collection, ModelClients.KEYS).forEach((id, keys) -> {
+partitions.computeIfAbsent(collection.id(), _ -> Key.partition(collection, ModelClients.KEYS)).forEach((id, keys) -> {
 if (cluster.group(id).read(collection.id(), keys) instanceof Reply.Success<Map<Key, Value>>(var found)) {
 reads.readable().addAll(keys);
 reads.contents().putAll(found);
