@@ -52,7 +52,7 @@ public record ShardRepairPlan(
         catalogs.forEach(
                 (group, catalog) -> {
                     List<CollectionId> old =
-                            IncompleteShards.oldShards(collection, catalog).stream()
+                            IncompleteShards.oldShards(collection, catalog).stream().filter(id -> belongsTo(collection, id))
                                     .filter(
                                             id ->
                                                     IncompleteShards.isUsableSource(
@@ -68,6 +68,11 @@ public record ShardRepairPlan(
         remaining.sort(Comparator.comparingLong(each -> each.id().value()));
         return new ShardRepairPlan(shards, remaining, false);
     }
+
+/** A generation below the origin can be one of a dropped or replaced collection of this name. */
+private static boolean belongsTo(CollectionImage collection, CollectionId id) {
+return id.value() >= collection.origin().value() || collection.generations().stream().anyMatch(each -> each.id().equals(id));
+}
 
     ShardRepairPlan withoutSources() {
         return new ShardRepairPlan(shards, List.of(), false);
