@@ -149,7 +149,7 @@ final class CatalogDiff {
             GroupCatalog actual,
             Set<CollectionId> stored,
             List<CatalogRepair> repairs) {
-        for (CollectionImage collection : image.collections().values()) {
+        for (CollectionImage collection : image.visibleCollections()) {
             Resharding resharding = collection.resharding();
             long version = resharding == null ? image.metaEpoch() : resharding.version();
             for (Generation generation : collection.generations()) {

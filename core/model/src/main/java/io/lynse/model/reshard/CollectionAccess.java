@@ -10,8 +10,8 @@ public record CollectionAccess(Mode mode, long version) {
     /** The access of a collection that was never resharded. */
     public static final CollectionAccess INITIAL = new CollectionAccess(Mode.OPEN, 0);
 
-    /** The access of a hidden collection that has all its rows. Its switch raises the version. */
-    public static final CollectionAccess LOADED = new CollectionAccess(Mode.OPEN, 1);
+    /** The access of a hidden collection that has all its rows. Its switch opens it at a later version, so every checkpoint with a client's write shows the switch. */
+    public static final CollectionAccess LOADED = new CollectionAccess(Mode.SEALED, 1);
 
     /** Stands for a generation that the group does not store. No entry sets it. */
     public static final CollectionAccess MISSING = new CollectionAccess(Mode.RETIRED, 0);
