@@ -1,5 +1,6 @@
 package io.lynse.coordinator.restore;
 
+import org.jspecify.annotations.Nullable;
 import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -87,6 +88,10 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                     running == null ? OptionalLong.empty() : switchVersion(running, catalogs);
             if (version.isPresent())
                 image = RestoredImage.withSwitch(image, collection, version.getAsLong());
+if (collection.name().isHidden() && wasReplaced(stored.collection(collection.name().visible()), catalogs)) {
+var switched = new CollectionAccess(Mode.OPEN, stored.metaEpoch() + 1);
+image = LoadRules.withLostSwitch(image, collection, switched);
+}
             for (ShardGroupId group : collection.table().groups()) {
                 image =
                         LoadRules.withLostSwitch(
@@ -109,6 +114,19 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
         }
         return new RestoreDecision(image, losses);
     }
+
+/**
+ * Returns whether a checkpoint shows that a load has interrupted a resharding of the collection.
+ * A resharding never retires its target, and drops its source only after the image is stored.
+ */
+private static boolean wasReplaced(@Nullable CollectionImage old, Function<ShardGroupId, CheckpointCatalog> catalogs) {
+if (old == null) return false;
+if (old.table().groups().stream().map(catalogs).anyMatch(each -> each.hasDropped(old.id()))) return true;
+Resharding running = old.resharding();
+return running != null && !running.isSwitched() && running.target().table().groups().stream()
+.map(group -> catalogs.apply(group).accessOf(running.target().id()))
+.anyMatch(access -> IncompleteShards.isFilled(access) && access.mode() == Mode.RETIRED);
+}
 
     /** Returns the version of a switch that the image lacks, and that no checkpoint disproves. */
     private static OptionalLong switchVersion(
