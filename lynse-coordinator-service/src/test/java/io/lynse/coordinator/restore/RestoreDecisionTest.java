@@ -124,7 +124,6 @@ class RestoreDecisionTest {
     }
 
 @Test
-@Test
 void aDroppedGenerationShowsThatACheckpointIsAheadOfTheImage() {
 var droppedSource = new CheckpointCatalog(Map.of(), SOURCE.value() + 1, SOURCE::equals);
 var droppedTarget = new CheckpointCatalog(Map.of(), TARGET.value() + 1, TARGET::equals);

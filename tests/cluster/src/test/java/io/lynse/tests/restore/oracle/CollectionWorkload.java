@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
  */
 final class CollectionWorkload {
     private static final List<Long> IDS = LongStream.range(0, 60).boxed().toList();
-    private static final int PAUSE_MILLIS_MAX = 200;
+    private static final int PAUSE_MILLIS_MAX = 100;
 
     private record Snapshot(String path, Map<Long, Long> contents) {}
 
