@@ -163,7 +163,11 @@ public final class ReshardingRules {
     public static boolean hasSwitched(ClusterImage earlier, ClusterImage later) {
         return later.collections().values().stream()
                 .filter(collection -> !collection.id().equals(collection.origin()))
-                .anyMatch(collection -> earlier.collection(collection.id()).filter(same -> !same.name().isHidden()).isEmpty());
+                .anyMatch(
+                        collection ->
+                                earlier.collection(collection.id())
+                                        .filter(same -> !same.name().isHidden())
+                                        .isEmpty());
     }
 
     private static Decision atVersion(

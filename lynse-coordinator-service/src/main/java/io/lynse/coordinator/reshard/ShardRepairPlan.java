@@ -52,7 +52,8 @@ public record ShardRepairPlan(
         catalogs.forEach(
                 (group, catalog) -> {
                     List<CollectionId> old =
-                            IncompleteShards.oldShards(collection, catalog).stream().filter(id -> belongsTo(collection, id))
+                            IncompleteShards.oldShards(collection, catalog).stream()
+                                    .filter(id -> belongsTo(collection, id))
                                     .filter(
                                             id ->
                                                     IncompleteShards.isUsableSource(
@@ -69,10 +70,13 @@ public record ShardRepairPlan(
         return new ShardRepairPlan(shards, remaining, false);
     }
 
-/** A generation below the origin can be one of a dropped or replaced collection of this name. */
-private static boolean belongsTo(CollectionImage collection, CollectionId id) {
-return id.value() >= collection.origin().value() || collection.generations().stream().anyMatch(each -> each.id().equals(id));
-}
+    /**
+     * A generation below the origin can be one of a dropped or replaced collection of this name.
+     */
+    private static boolean belongsTo(CollectionImage collection, CollectionId id) {
+        return id.value() >= collection.origin().value()
+                || collection.generations().stream().anyMatch(each -> each.id().equals(id));
+    }
 
     ShardRepairPlan withoutSources() {
         return new ShardRepairPlan(shards, List.of(), false);

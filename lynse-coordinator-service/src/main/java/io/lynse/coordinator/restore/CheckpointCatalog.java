@@ -25,7 +25,9 @@ import java.util.function.Predicate;
  * @param wasCreated tests whether the group has ever stored a generation, even if it was dropped
  */
 public record CheckpointCatalog(
-        Map<CollectionId, Shard> shards, long nextCollectionId, Predicate<CollectionId> wasCreated) {
+        Map<CollectionId, Shard> shards,
+        long nextCollectionId,
+        Predicate<CollectionId> wasCreated) {
     static final CheckpointCatalog EMPTY = new CheckpointCatalog(Map.of(), 0, _ -> false);
 
     /**
@@ -93,7 +95,9 @@ public record CheckpointCatalog(
         }
         long nextId = state.getNextCollectionId();
         var skipped = state.getSkippedCollectionIdsList();
-        return new CheckpointCatalog(shards, nextId,
+        return new CheckpointCatalog(
+                shards,
+                nextId,
                 id ->
                         id.value() < nextId
                                 && skipped.stream()

@@ -1,6 +1,5 @@
 package io.lynse.coordinator.restore;
 
-import org.jspecify.annotations.Nullable;
 import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -14,6 +13,8 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,10 +89,11 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                     running == null ? OptionalLong.empty() : switchVersion(running, catalogs);
             if (version.isPresent())
                 image = RestoredImage.withSwitch(image, collection, version.getAsLong());
-if (collection.name().isHidden() && wasReplaced(stored.collection(collection.name().visible()), catalogs)) {
-var switched = new CollectionAccess(Mode.OPEN, stored.metaEpoch() + 1);
-image = LoadRules.withLostSwitch(image, collection, switched);
-}
+            if (collection.name().isHidden()
+                    && wasReplaced(stored.collection(collection.name().visible()), catalogs)) {
+                var switched = new CollectionAccess(Mode.OPEN, stored.metaEpoch() + 1);
+                image = LoadRules.withLostSwitch(image, collection, switched);
+            }
             for (ShardGroupId group : collection.table().groups()) {
                 image =
                         LoadRules.withLostSwitch(
@@ -115,18 +117,26 @@ image = LoadRules.withLostSwitch(image, collection, switched);
         return new RestoreDecision(image, losses);
     }
 
-/**
- * Returns whether a checkpoint shows that a load has interrupted a resharding of the collection.
- * A resharding never retires its target, and drops its source only after the image is stored.
- */
-private static boolean wasReplaced(@Nullable CollectionImage old, Function<ShardGroupId, CheckpointCatalog> catalogs) {
-if (old == null) return false;
-if (old.table().groups().stream().map(catalogs).anyMatch(each -> each.hasDropped(old.id()))) return true;
-Resharding running = old.resharding();
-return running != null && !running.isSwitched() && running.target().table().groups().stream()
-.map(group -> catalogs.apply(group).accessOf(running.target().id()))
-.anyMatch(access -> IncompleteShards.isFilled(access) && access.mode() == Mode.RETIRED);
-}
+    /**
+     * Returns whether a checkpoint shows that a load has interrupted a resharding of the
+     * collection. A resharding never retires its target, and drops its source only after the image
+     * is stored.
+     */
+    private static boolean wasReplaced(
+            @Nullable CollectionImage old, Function<ShardGroupId, CheckpointCatalog> catalogs) {
+        if (old == null) return false;
+        if (old.table().groups().stream().map(catalogs).anyMatch(each -> each.hasDropped(old.id())))
+            return true;
+        Resharding running = old.resharding();
+        return running != null
+                && !running.isSwitched()
+                && running.target().table().groups().stream()
+                        .map(group -> catalogs.apply(group).accessOf(running.target().id()))
+                        .anyMatch(
+                                access ->
+                                        IncompleteShards.isFilled(access)
+                                                && access.mode() == Mode.RETIRED);
+    }
 
     /** Returns the version of a switch that the image lacks, and that no checkpoint disproves. */
     private static OptionalLong switchVersion(
@@ -161,15 +171,19 @@ return running != null && !running.isSwitched() && running.target().table().grou
                 .toList();
     }
 
-/**
- * Returns whether a checkpoint has a change that later metadata has decided. If the newest images
- * are lost, whole reshardings can lie between, and the group may have dropped their generations.
- */
-static boolean reflectsLaterMetadata(ClusterImage image, CheckpointCatalog catalog) {
-return catalog.nextCollectionId() > image.nextCollectionId()
-|| catalog.shards().values().stream().anyMatch(shard -> shard.access().version() > image.metaEpoch())
-|| image.collections().values().stream().flatMap(collection -> collection.generations().stream()).anyMatch(generation -> catalog.hasDropped(generation.id()));
-}
+    /**
+     * Returns whether a checkpoint has a change that later metadata has decided. If the newest
+     * images are lost, whole reshardings can lie between, and the group may have dropped their
+     * generations.
+     */
+    static boolean reflectsLaterMetadata(ClusterImage image, CheckpointCatalog catalog) {
+        return catalog.nextCollectionId() > image.nextCollectionId()
+                || catalog.shards().values().stream()
+                        .anyMatch(shard -> shard.access().version() > image.metaEpoch())
+                || image.collections().values().stream()
+                        .flatMap(collection -> collection.generations().stream())
+                        .anyMatch(generation -> catalog.hasDropped(generation.id()));
+    }
 
     /** Names every collection that has a shard in the group. */
     static List<Loss> ofGroup(ClusterImage image, ShardGroupId group, Cause cause) {

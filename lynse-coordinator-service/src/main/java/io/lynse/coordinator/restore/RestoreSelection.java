@@ -1,6 +1,5 @@
 package io.lynse.coordinator.restore;
 
-import java.util.function.Predicate;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.restore.RestoreDecision.Cause;
 import io.lynse.coordinator.restore.RestoreDecision.Loss;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,11 +32,12 @@ public record RestoreSelection(StoredBackup state, ClusterImage image, List<Stri
      *
      * @param skipped describes the unusable objects that the selection of the state has skipped
      */
-    public static RestoreSelection read(ObjectStore store, StoredBackup selected, List<String> skipped) {
+    public static RestoreSelection read(
+            ObjectStore store, StoredBackup selected, List<String> skipped) {
         StoredImage stored = Objects.requireNonNull(selected.image());
         ClusterImage image = decode(store, stored);
         var sources = new RestoreSources(store);
-boolean imageIsSuperseded = !skipped.isEmpty() && sources.isSuperseded(stored);
+        boolean imageIsSuperseded = !skipped.isEmpty() && sources.isSuperseded(stored);
         var losses = new LinkedHashSet<Loss>();
         var manifests = new ArrayList<StoredManifest>();
         var catalogs = new HashMap<ShardGroupId, CheckpointCatalog>();
@@ -45,13 +46,21 @@ boolean imageIsSuperseded = !skipped.isEmpty() && sources.isSuperseded(stored);
             ShardGroupId group = newest.group();
             StoredManifest manifest = newest;
             CheckpointCatalog catalog = CheckpointCatalog.read(store, newest);
-losses.addAll(RestoreDecision.newerThanImage(image, group, catalog));
-Predicate<CheckpointCatalog> usable = each -> imageIsSuperseded ? !RestoreDecision.reflectsLaterMetadata(image, each) : RestoreDecision.newerThanImage(image, group, each).isEmpty();
-if (!usable.test(catalog)) {
-manifest = sources.newestBefore(newest, each -> usable.test(CheckpointCatalog.read(store, each))).orElseGet(() -> newest.completeAtMostUntil(stored.created()));
-catalog = CheckpointCatalog.read(store, manifest);
-}
-if (!manifest.key().equals(newest.key())
+            losses.addAll(RestoreDecision.newerThanImage(image, group, catalog));
+            Predicate<CheckpointCatalog> usable =
+                    each ->
+                            imageIsSuperseded
+                                    ? !RestoreDecision.reflectsLaterMetadata(image, each)
+                                    : RestoreDecision.newerThanImage(image, group, each).isEmpty();
+            if (!usable.test(catalog)) {
+                manifest =
+                        sources.newestBefore(
+                                        newest,
+                                        each -> usable.test(CheckpointCatalog.read(store, each)))
+                                .orElseGet(() -> newest.completeAtMostUntil(stored.created()));
+                catalog = CheckpointCatalog.read(store, manifest);
+            }
+            if (!manifest.key().equals(newest.key())
                     || (!skipped.isEmpty() && new BucketReader(store).isSuperseded(manifest)))
                 older.add(group);
             manifests.add(manifest);

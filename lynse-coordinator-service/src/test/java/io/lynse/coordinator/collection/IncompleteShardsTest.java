@@ -1,12 +1,12 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.reshard.ShardRepairPlan;
-import io.lynse.coordinator.collection.CatalogDiff;
 import io.lynse.coordinator.collection.IncompleteShards;
+import io.lynse.coordinator.collection.CatalogDiff;
 import io.lynse.coordinator.collection.CatalogRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.ReshardImages;
+import io.lynse.coordinator.reshard.ShardRepairPlan;
 import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -104,17 +104,28 @@ class IncompleteShardsTest {
         assertThat(IncompleteShards.source(base, (_, _) -> retired)).isPresent();
     }
 
-@Test
-void aRepairCopiesNoShardOfADroppedCollectionWithTheSameName() {
-CollectionImage recreated = created.create("later", 4, 1).start("later", 2).advance("later", Phase.SWITCHED).advance("later", Phase.UPLOADED).finish("later").collection("later");
-var dropped = new CollectionInfo(SOURCE, recreated.name(), 4, ElementType.FLOAT32, null, null);
-var catalog = new GroupCatalog(List.of("db"), List.of(dropped), Map.of(), Map.of(), Map.of(SOURCE, open));
+    @Test
+    void aRepairCopiesNoShardOfADroppedCollectionWithTheSameName() {
+        CollectionImage recreated =
+                created.create("later", 4, 1)
+                        .start("later", 2)
+                        .advance("later", Phase.SWITCHED)
+                        .advance("later", Phase.UPLOADED)
+                        .finish("later")
+                        .collection("later");
+        var dropped =
+                new CollectionInfo(SOURCE, recreated.name(), 4, ElementType.FLOAT32, null, null);
+        var catalog =
+                new GroupCatalog(
+                        List.of("db"), List.of(dropped), Map.of(), Map.of(), Map.of(SOURCE, open));
 
-ShardRepairPlan plan = ShardRepairPlan.of(recreated, Map.of(SG0, catalog, new ShardGroupId("sg1"), catalog));
+        ShardRepairPlan plan =
+                ShardRepairPlan.of(
+                        recreated, Map.of(SG0, catalog, new ShardGroupId("sg1"), catalog));
 
-assertThat(plan.shards()).hasSize(2);
-assertThat(plan.sources()).isEmpty();
-}
+        assertThat(plan.shards()).hasSize(2);
+        assertThat(plan.sources()).isEmpty();
+    }
 
     private static List<CatalogRepair> repairs(
             ClusterImage image, Map<CollectionId, CollectionAccess> access) {

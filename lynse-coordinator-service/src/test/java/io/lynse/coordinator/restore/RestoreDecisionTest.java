@@ -123,14 +123,17 @@ class RestoreDecisionTest {
                 .containsExactly(new Loss(NAME, SG1, Cause.INCOMPLETE_SHARD));
     }
 
-@Test
-void aDroppedGenerationShowsThatACheckpointIsAheadOfTheImage() {
-var droppedSource = new CheckpointCatalog(Map.of(), SOURCE.value() + 1, SOURCE::equals);
-var droppedTarget = new CheckpointCatalog(Map.of(), TARGET.value() + 1, TARGET::equals);
-assertThat(RestoreDecision.reflectsLaterMetadata(created.image(), droppedSource)).isTrue();
-assertThat(RestoreDecision.reflectsLaterMetadata(created.image(), droppedTarget)).isTrue();
-assertThat(RestoreDecision.reflectsLaterMetadata(sealing.image(), catalog(Map.of(TARGET, open)))).isFalse();
-}
+    @Test
+    void aDroppedGenerationShowsThatACheckpointIsAheadOfTheImage() {
+        var droppedSource = new CheckpointCatalog(Map.of(), SOURCE.value() + 1, SOURCE::equals);
+        var droppedTarget = new CheckpointCatalog(Map.of(), TARGET.value() + 1, TARGET::equals);
+        assertThat(RestoreDecision.reflectsLaterMetadata(created.image(), droppedSource)).isTrue();
+        assertThat(RestoreDecision.reflectsLaterMetadata(created.image(), droppedTarget)).isTrue();
+        assertThat(
+                        RestoreDecision.reflectsLaterMetadata(
+                                sealing.image(), catalog(Map.of(TARGET, open))))
+                .isFalse();
+    }
 
     private static RestoreDecision decide(
             ReshardImages stored,

@@ -10,7 +10,10 @@ public record CollectionAccess(Mode mode, long version) {
     /** The access of a collection that was never resharded. */
     public static final CollectionAccess INITIAL = new CollectionAccess(Mode.OPEN, 0);
 
-    /** The access of a hidden collection that has all its rows. Its switch opens it at a later version, so every checkpoint with a client's write shows the switch. */
+    /**
+     * The access of a hidden collection that has all its rows. Its switch opens it at a later
+     * version, so every checkpoint with a client's write shows the switch.
+     */
     public static final CollectionAccess LOADED = new CollectionAccess(Mode.SEALED, 1);
 
     /** Stands for a generation that the group does not store. No entry sets it. */

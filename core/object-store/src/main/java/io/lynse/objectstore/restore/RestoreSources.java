@@ -1,7 +1,5 @@
 package io.lynse.objectstore.restore;
 
-import io.lynse.objectstore.layout.StoredImage;
-import java.util.function.Predicate;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketLayout;
@@ -9,6 +7,7 @@ import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredCluster;
+import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -19,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds the state that an empty node or cluster restores. All methods block. */
@@ -212,32 +212,43 @@ public final class RestoreSources {
                 .formatted(each.cluster(), each.cluster(), each.lastUpload(), history);
     }
 
-/** Returns whether the store has a later image of the same cluster, usable or not. */
-public boolean isSuperseded(StoredImage image) {
-return store.list(BucketLayout.imagesPrefix(image.cluster())).stream().map(ObjectStore.ObjectInfo::key)
-.anyMatch(key -> key.compareTo(image.key()) > 0 && BucketLayout.parse(key).isPresent());
-}
+    /** Returns whether the store has a later image of the same cluster, usable or not. */
+    public boolean isSuperseded(StoredImage image) {
+        return store.list(BucketLayout.imagesPrefix(image.cluster())).stream()
+                .map(ObjectStore.ObjectInfo::key)
+                .anyMatch(
+                        key ->
+                                key.compareTo(image.key()) > 0
+                                        && BucketLayout.parse(key).isPresent());
+    }
 
-/**
- * Returns the group's newest manifest that precedes the given one and meets a condition. Skips a
- * manifest if it, or an object that the condition reads, is corrupt or missing.
- */
-public Optional<StoredManifest> newestBefore(StoredManifest newest, Predicate<StoredManifest> condition) {
-List<String> keys = store.list(BucketLayout.groupPrefix(newest.cluster(), newest.group())).reversed().stream()
-.map(ObjectStore.ObjectInfo::key)
-.filter(key -> key.compareTo(newest.key()) < 0)
-.filter(key -> BucketLayout.parse(key).orElse(null) instanceof ManifestKey)
-.limit(OLDER_MANIFESTS_MAX).toList();
-for (String key : keys) {
-try {
-StoredManifest manifest = reader.manifest(key);
-if (condition.test(manifest)) return Optional.of(manifest);
-} catch (ObjectStoreException failed) {
-if (failed.failure() != StoreFailure.CORRUPT && failed.failure() != StoreFailure.MISSING) throw failed;
-}
-}
-return Optional.empty();
-}
+    /**
+     * Returns the group's newest manifest that precedes the given one and meets a condition. Skips
+     * a manifest if it, or an object that the condition reads, is corrupt or missing.
+     */
+    public Optional<StoredManifest> newestBefore(
+            StoredManifest newest, Predicate<StoredManifest> condition) {
+        List<String> keys =
+                store
+                        .list(BucketLayout.groupPrefix(newest.cluster(), newest.group()))
+                        .reversed()
+                        .stream()
+                        .map(ObjectStore.ObjectInfo::key)
+                        .filter(key -> key.compareTo(newest.key()) < 0)
+                        .filter(key -> BucketLayout.parse(key).orElse(null) instanceof ManifestKey)
+                        .limit(OLDER_MANIFESTS_MAX)
+                        .toList();
+        for (String key : keys) {
+            try {
+                StoredManifest manifest = reader.manifest(key);
+                if (condition.test(manifest)) return Optional.of(manifest);
+            } catch (ObjectStoreException failed) {
+                if (failed.failure() != StoreFailure.CORRUPT
+                        && failed.failure() != StoreFailure.MISSING) throw failed;
+            }
+        }
+        return Optional.empty();
+    }
 
     private static ObjectStoreException refused(String message) {
         return new ObjectStoreException(StoreFailure.MISCONFIGURED, message, null);

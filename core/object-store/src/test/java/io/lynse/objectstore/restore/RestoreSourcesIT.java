@@ -97,15 +97,15 @@ class RestoreSourcesIT {
     }
 
     @Test
-void theSearchForAnOlderManifestSkipsCorruptOnes() {
-StoredManifest oldest = publish(store, "a", 1, 1);
-StoredManifest known = publish(store, "a", 2, 2);
-store.put(publish(store, "a", 3, 2).key(), new byte[3]);
-StoredManifest newest = publish(store, "a", 4, 3);
-assertThat(sources.newestBefore(newest, _ -> true)).contains(known);
-assertThat(sources.newestBefore(newest, oldest::equals)).contains(oldest);
-assertThat(sources.newestBefore(newest, newest::equals)).isEmpty();
-}
+    void theSearchForAnOlderManifestSkipsCorruptOnes() {
+        StoredManifest oldest = publish(store, "a", 1, 1);
+        StoredManifest known = publish(store, "a", 2, 2);
+        store.put(publish(store, "a", 3, 2).key(), new byte[3]);
+        StoredManifest newest = publish(store, "a", 4, 3);
+        assertThat(sources.newestBefore(newest, _ -> true)).contains(known);
+        assertThat(sources.newestBefore(newest, oldest::equals)).contains(oldest);
+        assertThat(sources.newestBefore(newest, newest::equals)).isEmpty();
+    }
 
     @Test
     void onlyThePrefixesOwnerAndItsSuccessorsUpload() {

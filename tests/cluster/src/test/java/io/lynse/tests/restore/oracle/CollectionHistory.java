@@ -1,18 +1,17 @@
 package io.lynse.tests.restore.oracle;
 
-import java.util.Optional;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.tests.simulation.Violation;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -45,17 +44,24 @@ public final class CollectionHistory<K, V> {
     }
 
     private final Map<K, List<State<V>>> states = new LinkedHashMap<>();
-private final @Nullable CollectionHistory<K, V> replaced;
+    private final @Nullable CollectionHistory<K, V> replaced;
 
-/** Creates the history of an empty collection, whose writes use only these keys. */
-public CollectionHistory(List<K> keys) {
-this(keys, Map.of(), _ -> Set.of(), null);
-}
+    /** Creates the history of an empty collection, whose writes use only these keys. */
+    public CollectionHistory(List<K> keys) {
+        this(keys, Map.of(), _ -> Set.of(), null);
+    }
 
-private CollectionHistory(List<K> keys, Map<K, V> contents, Function<K, Set<ShardGroupId>> groups, @Nullable CollectionHistory<K, V> replaced) {
-this.replaced = replaced;
-for (K key : keys) states.put(key, new ArrayList<>(List.of(new State<V>(contents.get(key), groups.apply(key)))));
-}
+    private CollectionHistory(
+            List<K> keys,
+            Map<K, V> contents,
+            Function<K, Set<ShardGroupId>> groups,
+            @Nullable CollectionHistory<K, V> replaced) {
+        this.replaced = replaced;
+        for (K key : keys)
+            states.put(
+                    key,
+                    new ArrayList<>(List.of(new State<V>(contents.get(key), groups.apply(key)))));
+    }
 
     /**
      * Records a write. Until it is acknowledged, a reader may also see the previous state.
@@ -68,20 +74,20 @@ for (K key : keys) states.put(key, new ArrayList<>(List.of(new State<V>(contents
         return state;
     }
 
-/** Returns the history that continues this one with the atomic load of a snapshot. */
-public CollectionHistory<K, V> load(Map<K, V> contents, Function<K, Set<ShardGroupId>> groups) {
-return new CollectionHistory<>(keys(), contents, groups, this);
-}
+    /** Returns the history that continues this one with the atomic load of a snapshot. */
+    public CollectionHistory<K, V> load(Map<K, V> contents, Function<K, Set<ShardGroupId>> groups) {
+        return new CollectionHistory<>(keys(), contents, groups, this);
+    }
 
-/** Returns the states that the load has written. */
-public List<State<V>> loadedStates() {
-return states.values().stream().map(List::getFirst).toList();
-}
+    /** Returns the states that the load has written. */
+    public List<State<V>> loadedStates() {
+        return states.values().stream().map(List::getFirst).toList();
+    }
 
-/** Returns whether this history is the other one, or follows it after some loads. */
-public boolean continues(CollectionHistory<K, V> other) {
-return this == other || (replaced != null && replaced.continues(other));
-}
+    /** Returns whether this history is the other one, or follows it after some loads. */
+    public boolean continues(CollectionHistory<K, V> other) {
+        return this == other || (replaced != null && replaced.continues(other));
+    }
 
     public List<K> keys() {
         return List.copyOf(states.keySet());
@@ -114,22 +120,36 @@ return this == other || (replaced != null && replaced.continues(other));
             ToLongFunction<ShardGroupId> completeUntil) {
         if (!states.keySet().containsAll(contents.keySet()))
             throw new Violation(invariant, "some keys were never written: " + contents.keySet());
-Optional<String> mismatch = keys.stream().flatMap(key -> mismatch(key, contents.get(key), completeUntil).stream()).findFirst();
-if (mismatch.isEmpty()) return;
-// If no state since the last load is promised, the whole load may be missing.
-if (replaced == null || keys.stream().flatMap(key -> statesOf(key).stream()).anyMatch(state -> state.isPromised(completeUntil)))
-throw new Violation(invariant, mismatch.get());
-replaced.require(invariant, keys, contents, completeUntil);
-}
+        Optional<String> mismatch =
+                keys.stream()
+                        .flatMap(key -> mismatch(key, contents.get(key), completeUntil).stream())
+                        .findFirst();
+        if (mismatch.isEmpty()) return;
+        // If no state since the last load is promised, the whole load may be missing.
+        if (replaced == null
+                || keys.stream()
+                        .flatMap(key -> statesOf(key).stream())
+                        .anyMatch(state -> state.isPromised(completeUntil)))
+            throw new Violation(invariant, mismatch.get());
+        replaced.require(invariant, keys, contents, completeUntil);
+    }
 
-private Optional<String> mismatch(K key, @Nullable V actual, ToLongFunction<ShardGroupId> completeUntil) {
-for (State<V> state : statesOf(key).reversed()) {
-if (Objects.equals(state.value, actual)) return Optional.empty();
-if (state.isPromised(completeUntil))
-return Optional.of("%s is %s, but %s acknowledged %s at %d".formatted(key, actual, state.groups, state.value, state.acknowledgedAt));
-}
-return Optional.of(key + " is " + actual + ", which it never was since the load");
-}
+    private Optional<String> mismatch(
+            K key, @Nullable V actual, ToLongFunction<ShardGroupId> completeUntil) {
+        for (State<V> state : statesOf(key).reversed()) {
+            if (Objects.equals(state.value, actual)) return Optional.empty();
+            if (state.isPromised(completeUntil))
+                return Optional.of(
+                        "%s is %s, but %s acknowledged %s at %d"
+                                .formatted(
+                                        key,
+                                        actual,
+                                        state.groups,
+                                        state.value,
+                                        state.acknowledgedAt));
+        }
+        return Optional.of(key + " is " + actual + ", which it never was since the load");
+    }
 
     private List<State<V>> statesOf(K key) {
         return Objects.requireNonNull(states.get(key));

@@ -59,7 +59,9 @@ final class CollectionWorkload {
         this.counter = counter;
     }
 
-CollectionHistory<Long, Long> history() { return history; }
+    CollectionHistory<Long, Long> history() {
+        return history;
+    }
 
     void create() throws IOException {
         api.callWithRetry("/required_collection", body(Map.of("dim", 2, "shards", anyWidth())));
@@ -138,7 +140,10 @@ CollectionHistory<Long, Long> history() { return history; }
                 change(
                         "/restore_collection",
                         Map.of("snapshot_path", snapshot.path(), "overwrite", true),
-                        groups -> { history = history.load(snapshot.contents(), groups); return history.loadedStates(); });
+                        groups -> {
+                            history = history.load(snapshot.contents(), groups);
+                            return history.loadedStates();
+                        });
         if (loaded) counter.accept(RestoreDriver.Event.SNAPSHOT_LOADED);
     }
 

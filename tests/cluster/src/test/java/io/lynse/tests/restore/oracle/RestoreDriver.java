@@ -260,28 +260,38 @@ public final class RestoreDriver implements AutoCloseable {
         for (CollectionWorkload workload : workloads)
             workload.read().ifPresent(rows -> checkRows(report, workload, rows, baseline));
         for (CollectionWorkload workload : workloads) {
-if (report.names(workload.name)) {
-count(Event.COLLECTION_NAMED);
-} else {
-// The cluster may first have to copy a shard again.
-await("reads of " + workload.name).atMost(TIMEOUT).pollDelay(Duration.ZERO).until(workload::read, Optional::isPresent);
-}
+            if (report.names(workload.name)) {
+                count(Event.COLLECTION_NAMED);
+            } else {
+                // The cluster may first have to copy a shard again.
+                await("reads of " + workload.name)
+                        .atMost(TIMEOUT)
+                        .pollDelay(Duration.ZERO)
+                        .until(workload::read, Optional::isPresent);
+            }
             await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> !isCopying(workload.name));
-await("reads of, or a health problem for " + workload.name).atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> checkReadOrProblem(report, workload, baseline));
-}
-}
+            await("reads of, or a health problem for " + workload.name)
+                    .atMost(TIMEOUT)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> checkReadOrProblem(report, workload, baseline));
+        }
+    }
 
-/** Returns false if the reads fail, but the health does not name the collection yet. */
-private boolean checkReadOrProblem(RestoreReport report, CollectionWorkload workload, Backup baseline) throws IOException {
-Optional<Map<Long, Long>> rows = workload.read();
-if (rows.isPresent()) {
-checkRows(report, workload, rows.get(), baseline);
-count(Event.COLLECTION_READ);
-return true;
-}
-RestoreOracle.check(report, workload.name, workload.history(), List.of(), Map.of());
-return EqualCluster.status(node).path("problems").toString().contains(workload.name.toString());
-}
+    /** Returns false if the reads fail, but the health does not name the collection yet. */
+    private boolean checkReadOrProblem(
+            RestoreReport report, CollectionWorkload workload, Backup baseline) throws IOException {
+        Optional<Map<Long, Long>> rows = workload.read();
+        if (rows.isPresent()) {
+            checkRows(report, workload, rows.get(), baseline);
+            count(Event.COLLECTION_READ);
+            return true;
+        }
+        RestoreOracle.check(report, workload.name, workload.history(), List.of(), Map.of());
+        return EqualCluster.status(node)
+                .path("problems")
+                .toString()
+                .contains(workload.name.toString());
+    }
 
     private static void checkRows(
             RestoreReport report,

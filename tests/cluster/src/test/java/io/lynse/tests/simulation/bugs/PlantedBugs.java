@@ -138,11 +138,10 @@ final class PlantedBugs {
                 "dropBeforeCheckpoints",
                 () -> new ReshardBugs.DropBeforeUpload(Step.UploadCheckpoints.class));
         ALL.put("dropBeforeImage", () -> new ReshardBugs.DropBeforeUpload(Step.UploadImage.class));
-        ALL.put("imageShowsSwitch", ReshardBugs.ImageShowsSwitch::new);
         ALL.put("backupSpansSwitch", ReshardBugs.BackupSpansSwitch::new);
         ALL.put("cancelAfterRecovery", ReshardBugs.CancelAfterRecovery::new);
-ALL.put("restoreIgnoresSwitch", ReshardBugs.RestoreIgnoresSwitch::new);
-ALL.put("incompleteShardCreatedEmpty", ReshardBugs.IncompleteShardCreatedEmpty::new);
+        ALL.put("restoreIgnoresSwitch", ReshardBugs.RestoreIgnoresSwitch::new);
+        ALL.put("incompleteShardCreatedEmpty", ReshardBugs.IncompleteShardCreatedEmpty::new);
     }
 
     /** Runs one seed with the named bug, in the simulation that covers the bug. */

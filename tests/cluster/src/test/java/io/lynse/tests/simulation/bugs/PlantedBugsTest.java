@@ -159,28 +159,41 @@ class PlantedBugsTest {
                     arguments("lostObjectStopsUploads", 6, "uploads and sweeps catch up"),
                     arguments("sourceNotSealed", 1, "no write is lost"),
                     arguments("noDrain", 1, "the checksums of both generations match"),
-                    arguments("accessNotFenced", 7, "no deleted row returns"),
-                    arguments("sealBeforeDeduplication", 1, "a write is applied at most once"),
+                    arguments("accessNotFenced", 27, "no write is lost"),
+                    arguments("sealBeforeDeduplication", 2, "a write is applied at most once"),
                     arguments("listStartedLate", 1, "the checksums of both generations match"),
-                    arguments("restartIgnored", 2, "the checksums of both generations match"),
-                    arguments("copiesNotFenced", 9, "no write is lost"),
-                    arguments("removalsNotCopied", 2, "no deleted row returns"),
+                    arguments("restartIgnored", 18, "the checksums of both generations match"),
+                    arguments("copiesNotFenced", 52, "no write is lost"),
+                    arguments("removalsNotCopied", 1, "no deleted row returns"),
                     arguments("tombstonesNotCopied", 1, "no deleted row returns"),
-                    arguments("noRetire", 55, "a read sees every acknowledged write"),
+                    arguments("noRetire", 13, "a read sees every acknowledged write"),
                     arguments("wholeRequestRepeated", 1, "a write is applied at most once"),
-                    arguments("resendOnEarlyRejection", 33, "a write is applied at most once"),
+                    arguments("resendOnEarlyRejection", 4, "a write is applied at most once"),
                     arguments("retrySkipsSource", 1, "a write is applied at most once"),
-                    arguments("dropBeforeCheckpoints", 5, "a restore gives one whole collection"),
+                    arguments(
+                            "dropBeforeCheckpoints",
+                            6,
+                            "after a restore, the collection accepts writes again"),
                     arguments(
                             "dropBeforeImage",
-                            10,
-                            "after a restore, the collection accepts writes again"),
-                    arguments("imageShowsSwitch", 7, "a restore gives one whole collection"),
-                    arguments("backupSpansSwitch", 34, "a backup gives one whole collection"),
+                            11,
+                            "a restore has every write before its reported times"),
+                    arguments(
+                            "backupSpansSwitch",
+                            6,
+                            "after a backup, the collection accepts writes again"),
                     arguments(
                             "cancelAfterRecovery",
-                            4,
-                            "a metadata recovery gives one whole collection"));
+                            1,
+                            "a metadata recovery gives one whole collection"),
+                    arguments(
+                            "restoreIgnoresSwitch",
+                            1,
+                            "a restore has every write before its reported times"),
+                    arguments(
+                            "incompleteShardCreatedEmpty",
+                            3,
+                            "a restore has every write before its reported times"));
 
     @Test
     void everyPlantedBugHasASeed() {

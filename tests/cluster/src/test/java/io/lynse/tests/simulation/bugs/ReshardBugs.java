@@ -1,11 +1,9 @@
 package io.lynse.tests.simulation.bugs;
 
-import java.util.Objects;
-import io.lynse.metadata.wire.ImageWire;
-import io.lynse.coordinator.restore.RestoreSelection;
 import io.lynse.coordinator.reshard.GenerationPart;
 import io.lynse.coordinator.reshard.ReshardingRun.Stage;
 import io.lynse.coordinator.reshard.Step;
+import io.lynse.coordinator.restore.RestoreSelection;
 import io.lynse.coordinator.routing.GenerationWrite;
 import io.lynse.coordinator.routing.WriteAttempts;
 import io.lynse.coordinator.write.PartOutcome;
@@ -16,6 +14,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.CollectionAccess;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -179,14 +179,6 @@ final class ReshardBugs {
         }
     }
 
-    /** The uploaded image shows a switch whose targets are not uploaded yet. */
-    static final class ImageShowsSwitch extends ReshardBug {
-        @Override
-        public ClusterImage imageToUpload(ClusterImage image) {
-            return image;
-        }
-    }
-
     /** A backup keeps the checkpoints from before a switch. */
     static final class BackupSpansSwitch extends ReshardBug {
         @Override
@@ -218,28 +210,48 @@ final class ReshardBugs {
         }
     }
 
-// ---- restores
+    // ---- restores
 
-/** A restore ignores a switch that only some checkpoints show, and overwrites their shards. */
-static final class RestoreIgnoresSwitch extends ReshardBug {
-@Override
-public ClusterImage imageToRestore(RestoreSelection selection) {
-return ImageWire.fromBytes(Objects.requireNonNull(selection.state().image()).content());
-}
-}
+    /** A restore ignores a switch that only some checkpoints show, and overwrites their shards. */
+    static final class RestoreIgnoresSwitch extends ReshardBug {
+        @Override
+        public ClusterImage imageToRestore(RestoreSelection selection) {
+            return ImageWire.fromBytes(Objects.requireNonNull(selection.state().image()).content());
+        }
+    }
 
-/** The reconciliation treats every generation as a first one, so it creates a missing shard empty. */
-static final class IncompleteShardCreatedEmpty extends ReshardBug {
-@Override
-public ClusterImage imageToReconcile(ClusterImage image) {
-ClusterImage seen = image;
-for (CollectionImage each : image.collections().values()) {
-if (each.id().equals(each.origin())) continue;
-seen = seen.apply(new MetadataRecord.CollectionDeclared(new CollectionImage(each.id(), each.name(), each.dimension(), each.elementType(), each.description(), each.indexMode(), each.indexParameters(), each.table(), each.nextId(), each.vectorFields(), each.aliases(), each.properties(), each.id(), each.resharding())));
-}
-return seen;
-}
-}
+    /**
+     * The reconciliation treats every generation as a first one, so it creates a missing shard
+     * empty.
+     */
+    static final class IncompleteShardCreatedEmpty extends ReshardBug {
+        @Override
+        public ClusterImage imageToReconcile(ClusterImage image) {
+            ClusterImage seen = image;
+            for (CollectionImage each : image.collections().values()) {
+                if (each.id().equals(each.origin())) continue;
+                seen =
+                        seen.apply(
+                                new MetadataRecord.CollectionDeclared(
+                                        new CollectionImage(
+                                                each.id(),
+                                                each.name(),
+                                                each.dimension(),
+                                                each.elementType(),
+                                                each.description(),
+                                                each.indexMode(),
+                                                each.indexParameters(),
+                                                each.table(),
+                                                each.nextId(),
+                                                each.vectorFields(),
+                                                each.aliases(),
+                                                each.properties(),
+                                                each.id(),
+                                                each.resharding())));
+            }
+            return seen;
+        }
+    }
 
     /** The checksums always match. */
     private abstract static class WithoutChecksum extends ReshardBug {

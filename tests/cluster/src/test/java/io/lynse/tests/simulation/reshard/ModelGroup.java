@@ -39,8 +39,10 @@ final class ModelGroup {
 
     /** What the group stores of one generation. */
     record Part(CollectionId id, CollectionAccess access, SortedMap<Key, Value> values) {
-@Override
-public String toString() { return id + " " + access.mode() + "@" + access.version(); }
+        @Override
+        public String toString() {
+            return id + " " + access.mode() + "@" + access.version();
+        }
 
         Part copy() {
             return new Part(id, access, new TreeMap<>(values));
@@ -147,17 +149,20 @@ public String toString() { return id + " " + access.mode() + "@" + access.versio
                 });
     }
 
-/** Stores the rows of a snapshot in a hidden collection. */
-Reply<Boolean> fill(long number, CollectionId generation, List<Key> keys, Map<Key, Value> snapshot) {
-var writeId = new WriteId(number, generation);
-if (deduplication.containsKey(writeId)) return Reply.DONE;
-return onPart(generation, part -> {
-if (!part.access().acceptsWrites()) return sealed(generation);
-deduplication.put(writeId, keys);
-keys.forEach(key -> set(part, key, snapshot.get(key)));
-return Reply.DONE;
-});
-}
+    /** Stores the rows of a snapshot in a hidden collection. */
+    Reply<Boolean> fill(
+            long number, CollectionId generation, List<Key> keys, Map<Key, Value> snapshot) {
+        var writeId = new WriteId(number, generation);
+        if (deduplication.containsKey(writeId)) return Reply.DONE;
+        return onPart(
+                generation,
+                part -> {
+                    if (!part.access().acceptsWrites()) return sealed(generation);
+                    deduplication.put(writeId, keys);
+                    keys.forEach(key -> set(part, key, snapshot.get(key)));
+                    return Reply.DONE;
+                });
+    }
 
     // ---- the catalog
 

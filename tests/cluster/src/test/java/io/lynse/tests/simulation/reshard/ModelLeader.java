@@ -5,6 +5,7 @@ import io.lynse.coordinator.collection.Reconciliation;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.ReshardingRules;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.tests.simulation.Violation;
 import io.lynse.tests.simulation.World;
@@ -29,7 +30,7 @@ final class ModelLeader {
 
     final ModelCoordinator process;
     final LeaseEpoch lease;
-final ModelLoads loads;
+    final ModelLoads loads;
     private final ModelCluster cluster;
     private @Nullable ModelRun run;
 
@@ -38,7 +39,7 @@ final ModelLoads loads;
         this.cluster = cluster;
         lease = cluster.metadata.acquireLease();
         process = new ModelCoordinator(cluster);
-loads = new ModelLoads(cluster, this);
+        loads = new ModelLoads(cluster, this);
         process.schedule(0, this::startRun);
         cluster.groups().forEach(this::reconcileLater);
         uploadImageLater();
@@ -55,7 +56,7 @@ loads = new ModelLoads(cluster, this);
             run = new ModelRun(cluster, this, collection);
             run.start();
         }
-loads.cleanUp();
+        loads.cleanUp();
         process.schedule(POLL_INTERVAL, this::startRun);
     }
 
@@ -83,7 +84,8 @@ loads.cleanUp();
             case Reconciliation.Step.ConfirmImage() ->
                     process.confirmImage(
                             image -> {
-                                reconciliation.onImageConfirmed(cluster.bug.imageToReconcile(image));
+                                reconciliation.onImageConfirmed(
+                                        cluster.bug.imageToReconcile(image));
                                 proceed.run();
                             },
                             abandon);
@@ -120,7 +122,7 @@ loads.cleanUp();
         process.schedule(
                 interval(),
                 () -> {
-                    var _ = cluster.store.upload(cluster.bug.imageToUpload(process.image()));
+                    var _ = cluster.store.upload(ReshardingRules.forRestore(process.image()));
                     uploadImageLater();
                 });
     }
@@ -129,7 +131,7 @@ loads.cleanUp();
     void uploadImage(Consumer<ClusterImage> then, Runnable otherwise) {
         process.confirmImage(
                 _ -> {
-                    ClusterImage stored = cluster.bug.imageToUpload(process.image());
+                    ClusterImage stored = ReshardingRules.forRestore(process.image());
                     if (cluster.store.upload(stored)) {
                         then.accept(stored);
                     } else {

@@ -72,10 +72,10 @@ final class ModelRun {
             end();
             return;
         }
-if (needsIncompleteShard(step)) {
-end();
-return;
-}
+        if (needsIncompleteShard(step)) {
+            end();
+            return;
+        }
         switch (step) {
             case Step.ReadAccess(var parts, var then) ->
                     onAvailable(
@@ -131,20 +131,27 @@ return;
         }
     }
 
-/** Like {@code StepExecutor}, a run neither opens an incomplete shard nor drops its source. */
-private boolean needsIncompleteShard(Step step) {
-CollectionImage target = collection.in(latest.target());
-return switch (step) {
-case Step.Create(var parts, _, _) -> hasIncomplete(collection, parts);
-case Step.SetAccess(var parts, _, _) -> hasIncomplete(collection, parts);
-case Step.Finish _, Step.UploadCheckpoints _ -> latest.phase() != Phase.CANCELLING && hasIncomplete(target, GenerationPart.of(latest.target()));
-default -> false;
-};
-}
+    /** Like {@code StepExecutor}, a run neither opens an incomplete shard nor drops its source. */
+    private boolean needsIncompleteShard(Step step) {
+        CollectionImage target = collection.in(latest.target());
+        return switch (step) {
+            case Step.Create(var parts, _, _) -> hasIncomplete(collection, parts);
+            case Step.SetAccess(var parts, _, _) -> hasIncomplete(collection, parts);
+            case Step.Finish _, Step.UploadCheckpoints _ ->
+                    latest.phase() != Phase.CANCELLING
+                            && hasIncomplete(target, GenerationPart.of(latest.target()));
+            default -> false;
+        };
+    }
 
-private boolean hasIncomplete(CollectionImage generation, List<GenerationPart> parts) {
-return parts.stream().filter(part -> part.id().equals(generation.id())).anyMatch(part -> IncompleteShards.isIncomplete(generation, cluster.group(part.group()).access(part.id())));
-}
+    private boolean hasIncomplete(CollectionImage generation, List<GenerationPart> parts) {
+        return parts.stream()
+                .filter(part -> part.id().equals(generation.id()))
+                .anyMatch(
+                        part ->
+                                IncompleteShards.isIncomplete(
+                                        generation, cluster.group(part.group()).access(part.id())));
+    }
 
     /** Like {@code ReshardingLoop}, a run ends once its local image shows a cancellation. */
     private boolean isCancelled() {

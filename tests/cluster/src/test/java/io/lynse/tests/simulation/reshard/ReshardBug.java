@@ -1,8 +1,8 @@
 package io.lynse.tests.simulation.reshard;
 
-import io.lynse.coordinator.restore.RestoreSelection;
 import io.lynse.coordinator.reshard.ReshardingRun;
 import io.lynse.coordinator.reshard.Step;
+import io.lynse.coordinator.restore.RestoreSelection;
 import io.lynse.coordinator.routing.GenerationWrite;
 import io.lynse.coordinator.routing.WriteAttempts;
 import io.lynse.coordinator.write.PartOutcome;
@@ -55,14 +55,14 @@ public class ReshardBug extends PlantedBug {
         return Resend.of(outcomes, keyed);
     }
 
-    public ClusterImage imageToUpload(ClusterImage image) {
-        return ReshardingRules.forRestore(image);
+    public ClusterImage imageToRestore(RestoreSelection selection) {
+        return selection.image();
     }
 
-public ClusterImage imageToRestore(RestoreSelection selection) { return selection.image(); }
-
-/** Returns the image with which the leader compares the groups' catalogs. */
-public ClusterImage imageToReconcile(ClusterImage image) { return image; }
+    /** Returns the image with which the leader compares the groups' catalogs. */
+    public ClusterImage imageToReconcile(ClusterImage image) {
+        return image;
+    }
 
     /** Returns whether a backup uploads the checkpoints again. */
     public boolean repeatsBackup(ClusterImage before, ClusterImage after) {

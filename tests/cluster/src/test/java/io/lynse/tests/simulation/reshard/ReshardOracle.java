@@ -1,16 +1,15 @@
 package io.lynse.tests.simulation.reshard;
 
-import io.lynse.tests.restore.oracle.CollectionHistory;
-import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.tests.restore.oracle.CollectionHistory;
 import io.lynse.tests.restore.oracle.CollectionHistory.State;
 import io.lynse.tests.simulation.Violation;
 import io.lynse.tests.simulation.World;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +30,7 @@ final class ReshardOracle {
     private final Map<WrittenKey, State<Value>> applied = new HashMap<>();
     private final Set<WrittenKey> refused = new HashSet<>();
     private final Map<Long, CollectionId> firstGenerations = new HashMap<>();
-private final Map<CollectionId, Map<Key, Value>> snapshotsByLoad = new HashMap<>();
+    private final Map<CollectionId, Map<Key, Value>> snapshotsByLoad = new HashMap<>();
     private final Set<Long> retried = new HashSet<>();
 
     ReshardOracle(World world, ModelMetadata metadata) {
@@ -43,15 +42,22 @@ private final Map<CollectionId, Map<Key, Value>> snapshotsByLoad = new HashMap<>
         firstGenerations.put(write.number(), collection.id());
     }
 
-void onLoadStarted(CollectionId hidden, Map<Key, Value> snapshot) { snapshotsByLoad.put(hidden, snapshot); }
+    void onLoadStarted(CollectionId hidden, Map<Key, Value> snapshot) {
+        snapshotsByLoad.put(hidden, snapshot);
+    }
 
-void onLoadSwitched(CollectionId replacedOrigin, CollectionImage loaded) {
-histories.put(loaded.origin(), history(replacedOrigin).load(Objects.requireNonNull(snapshotsByLoad.get(loaded.id())), key -> Key.partition(loaded, List.of(key)).keySet()));
-}
+    void onLoadSwitched(CollectionId replacedOrigin, CollectionImage loaded) {
+        histories.put(
+                loaded.origin(),
+                history(replacedOrigin)
+                        .load(
+                                Objects.requireNonNull(snapshotsByLoad.get(loaded.id())),
+                                key -> Key.partition(loaded, List.of(key)).keySet()));
+    }
 
-void onLoadAcknowledged(CollectionImage loaded) {
-history(loaded.origin()).loadedStates().forEach(state -> state.acknowledge(world.now()));
-}
+    void onLoadAcknowledged(CollectionImage loaded) {
+        history(loaded.origin()).loadedStates().forEach(state -> state.acknowledge(world.now()));
+    }
 
     void onRetried(Write write) {
         retried.add(write.number());
@@ -71,7 +77,8 @@ history(loaded.origin()).loadedStates().forEach(state -> state.acknowledge(world
                         .noneMatch(generation -> generation.id().equals(first));
     }
 
-    void onApplied(ShardGroupId group, Write write, Key key, @Nullable Value old, @Nullable Value next) {
+    void onApplied(
+            ShardGroupId group, Write write, Key key, @Nullable Value old, @Nullable Value next) {
         var written = new WrittenKey(write.number(), key);
         if (applied.containsKey(written) && !isRetriedAfterGracePeriod(write))
             throw new Violation("a write is applied at most once", write + " to " + key);
@@ -121,12 +128,12 @@ history(loaded.origin()).loadedStates().forEach(state -> state.acknowledge(world
             List<Key> keys,
             Map<Key, Value> contents,
             long time) {
-history(origin).require(invariant, keys, contents, _ -> time);
-}
+        history(origin).require(invariant, keys, contents, _ -> time);
+    }
 
-CollectionHistory<Key, Value> history(CollectionId origin) {
-return histories.computeIfAbsent(origin, _ -> new CollectionHistory<>(ModelClients.KEYS));
-}
+    CollectionHistory<Key, Value> history(CollectionId origin) {
+        return histories.computeIfAbsent(origin, _ -> new CollectionHistory<>(ModelClients.KEYS));
+    }
 
     private static boolean isVisible(@Nullable Value value) {
         return value != null && !value.deleted();

@@ -26,9 +26,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * One run in which an operator reshards a collection and loads snapshots into it, under requests and faults. The
- * production code decides the metadata commands, the steps of each run, the repairs of the
- * catalogs, the routing and the retries of writes.
+ * One run in which an operator reshards a collection and loads snapshots into it, under requests
+ * and faults. The production code decides the metadata commands, the steps of each run, the repairs
+ * of the catalogs, the routing and the retries of writes.
  */
 public final class ReshardSimulation {
 
@@ -36,9 +36,9 @@ public final class ReshardSimulation {
     public enum Count {
         WIDENED,
         NARROWED,
-LOADED,
-LOADED_WHILE_RESHARDING,
-LOAD_ABANDONED,
+        LOADED,
+        LOADED_WHILE_RESHARDING,
+        LOAD_ABANDONED,
         CANCELLED,
         CANCELLED_WHILE_SEALING,
         DROPPED_WHILE_RESHARDING,
@@ -60,11 +60,11 @@ LOAD_ABANDONED,
         CLIENT_RETRY,
         RETRY_ANSWERED_BY_CLOSED_SOURCE,
         READ_REJECTED,
-RESTORE,
-RESTORE_WITH_CORRUPTION,
-LOSS_NAMED,
-SHARD_COPIED_AGAIN,
-SHARD_REPAIRED_WITH_LOSS,
+        RESTORE,
+        RESTORE_WITH_CORRUPTION,
+        LOSS_NAMED,
+        SHARD_COPIED_AGAIN,
+        SHARD_REPAIRED_WITH_LOSS,
         BACKUP,
         BACKUP_REPEATED,
         METADATA_RECOVERY,
@@ -87,7 +87,7 @@ SHARD_REPAIRED_WITH_LOSS,
     private final RestoreChecks restores;
     private final ModelClients clients;
     private ModelLeader leader;
-private Map<Key, Value> snapshot = Map.of();
+    private Map<Key, Value> snapshot = Map.of();
     private ClusterImage previous = initialImage();
 
     private ReshardSimulation(long seed, ReshardBug bug, boolean printTrace) {
@@ -128,10 +128,10 @@ private Map<Key, Value> snapshot = Map.of();
         createCollection();
         repeat(random.between(10, 50) * World.MILLI, clients::sendRequest);
         repeat(400 * World.MILLI, this::operate);
-if (random.chance(0.5)) repeat(1_000 * World.MILLI, this::loadSnapshot);
+        if (random.chance(0.5)) repeat(1_000 * World.MILLI, this::loadSnapshot);
         repeat(random.between(300, 1_500) * World.MILLI, this::injectFault);
         repeat(1_500 * World.MILLI, () -> restores.backUp(leader));
-repeat(1_000 * World.MILLI, restores::wipe);
+        repeat(1_000 * World.MILLI, restores::wipe);
         for (ModelGroup group : cluster.groups()) {
             Runnable upload = () -> cluster.store.upload(group);
             repeat(random.between(100, 1_500) * World.MILLI, upload);
@@ -159,15 +159,18 @@ repeat(1_000 * World.MILLI, restores::wipe);
         maybeSoon(0.1, 50 * World.MILLI, restores::recoverMetadata);
         if (before == null || after == null || after.resharding() == null) return;
         if (!after.id().equals(before.id())) {
-if (after.isLoaded()) {
-onLoadSwitched(before, after);
-} else {
-boolean wider = after.table().groups().size() > before.table().groups().size();
-cluster.count(wider ? Count.WIDENED : Count.NARROWED);
-}
+            if (after.isLoaded()) {
+                onLoadSwitched(before, after);
+            } else {
+                boolean wider = after.table().groups().size() > before.table().groups().size();
+                cluster.count(wider ? Count.WIDENED : Count.NARROWED);
+            }
             oracle.requireLatest(after.origin(), cluster.contents(after));
-// A slow upload leaves the checkpoints on both sides of the switch.
-maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATION_MAX / 2));
+            // A slow upload leaves the checkpoints on both sides of the switch.
+            maybeSoon(
+                    0.2,
+                    0,
+                    () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATION_MAX / 2));
             maybeSoon(0.3, 2 * World.MILLI, () -> leader.uploadImage(_ -> {}, () -> {}));
         }
         if (after.resharding().phase() == Phase.SEALING) {
@@ -179,25 +182,27 @@ maybeSoon(0.2, 0, () -> cluster.store.failUploadsOf(anyGroup().id, FAULT_DURATIO
         }
     }
 
-private void onLoadSwitched(CollectionImage before, CollectionImage after) {
-cluster.count(before.resharding() == null ? Count.LOADED : Count.LOADED_WHILE_RESHARDING);
-oracle.onLoadSwitched(before.origin(), after);
-maybeSoon(0.3, 0, () -> cluster.store.failImageUploads(FAULT_DURATION_MAX / 2));
-maybeSoon(0.3, 2 * World.MILLI, this::injectFault);
-maybeSoon(0.5, FAULT_DURATION_MAX / 2, restores::wipe);
-}
+    private void onLoadSwitched(CollectionImage before, CollectionImage after) {
+        cluster.count(before.resharding() == null ? Count.LOADED : Count.LOADED_WHILE_RESHARDING);
+        oracle.onLoadSwitched(before.origin(), after);
+        maybeSoon(0.3, 0, () -> cluster.store.failImageUploads(FAULT_DURATION_MAX / 2));
+        maybeSoon(0.3, 2 * World.MILLI, this::injectFault);
+        maybeSoon(0.5, FAULT_DURATION_MAX / 2, restores::wipe);
+    }
 
     // ---- the operator
 
-/** Loads the previous snapshot, and takes the next one. */
-private void loadSnapshot() {
-CollectionImage collection = cluster.collection();
-if (collection == null) return;
-if (!snapshot.isEmpty()) leader.loads.load(snapshot, anySpec(), oracle);
-snapshot = cluster.contents(collection);
-}
+    /** Loads the previous snapshot, and takes the next one. */
+    private void loadSnapshot() {
+        CollectionImage collection = cluster.collection();
+        if (collection == null) return;
+        if (!snapshot.isEmpty()) leader.loads.load(snapshot, anySpec(), oracle);
+        snapshot = cluster.contents(collection);
+    }
 
-private CollectionSpec anySpec() { return new CollectionSpec(4, ElementType.FLOAT32, null, 1 + random.below(GROUPS)); }
+    private CollectionSpec anySpec() {
+        return new CollectionSpec(4, ElementType.FLOAT32, null, 1 + random.below(GROUPS));
+    }
 
     private void operate() {
         CollectionImage collection = cluster.collection();

@@ -1,12 +1,12 @@
 package io.lynse.tests.simulation.reshard;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.tests.simulation.SeedRuns;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a resharding loses and repeats no write. {@link SeedRuns} has the options. */
 class ReshardSimulationPropertyTest {
@@ -20,12 +20,16 @@ class ReshardSimulationPropertyTest {
                 (seed, trace) -> ReshardSimulation.run(seed, new ReshardBug(), trace).counts());
     }
 
-/** These seeds reach states that are too rare for the default seeds. */
-@ParameterizedTest(name = "{1}")
-@CsvSource({"352, a backup spans the switch of a load", "400, a load replaces a resharding whose switch is not uploaded"})
-void aRareRestoreKeepsItsPromises(long seed, String state) {
-assertThat(ReshardSimulation.run(seed, new ReshardBug(), false).counts()).containsKey(ReshardSimulation.Count.RESTORE);
-}
+    /** These seeds reach states that are too rare for the default seeds. */
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "352, a backup spans the switch of a load",
+        "400, a load replaces a resharding whose switch is not uploaded"
+    })
+    void aRareRestoreKeepsItsPromises(long seed, String state) {
+        assertThat(ReshardSimulation.run(seed, new ReshardBug(), false).counts())
+                .containsKey(ReshardSimulation.Count.RESTORE);
+    }
 
     @Test
     void runIsDeterministic() {
