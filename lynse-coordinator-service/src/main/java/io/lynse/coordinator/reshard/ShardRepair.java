@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -64,12 +65,13 @@ public record ShardRepair(
             PageDiff diff = PageDiff.between(pages, list(plan.shards().keySet(), kind, after));
             var keys = new ArrayList<>(diff.differing());
             if (!plan.lossless()) {
-                // A key that one old shard lacks may belong to another one, so it is not removed.
-                keys.retainAll(
+                // A key that one old shard lacks may belong to another one.
+                Set<RowId> listed =
                         pages.stream()
                                 .flatMap(page -> page.entries().stream())
                                 .map(KeyHashes.Entry::key)
-                                .collect(Collectors.toSet()));
+                                .collect(Collectors.toSet());
+                keys.removeIf(key -> !listed.contains(key) && !isRoutedTo(source, key));
             }
             if (!keys.isEmpty()) copy(source, kind, Ids.of(keys));
             after = diff.last();
@@ -89,6 +91,17 @@ public record ShardRepair(
                     access.version(),
                     nextStep());
         }
+    }
+
+    /** Returns false if the metadata no longer has the routing table of the old shard. */
+    private boolean isRoutedTo(Generation oldShard, RowId key) {
+        return collection.generations().stream()
+                .filter(generation -> generation.id().equals(oldShard.id()))
+                .flatMap(
+                        generation ->
+                                RowPartition.of(collection.in(generation), Ids.of(List.of(key)))
+                                        .stream())
+                .anyMatch(part -> oldShard.table().groups().contains(part.group()));
     }
 
     private List<KeyHashes> list(

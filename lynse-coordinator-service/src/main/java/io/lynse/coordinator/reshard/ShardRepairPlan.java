@@ -53,7 +53,7 @@ public record ShardRepairPlan(
                 (group, catalog) -> {
                     List<CollectionId> old =
                             IncompleteShards.oldShards(collection, catalog).stream()
-                                    .filter(id -> belongsTo(collection, id))
+                                    .filter(id -> belongsTo(collection, id, catalog.accessOf(id)))
                                     .filter(
                                             id ->
                                                     IncompleteShards.isUsableSource(
@@ -71,11 +71,15 @@ public record ShardRepairPlan(
     }
 
     /**
-     * A generation below the origin can be one of a dropped or replaced collection of this name.
+     * Excludes other shards of this name: those of dropped or replaced collections, and of
+     * abandoned loads.
      */
-    private static boolean belongsTo(CollectionImage collection, CollectionId id) {
-        return id.value() >= collection.origin().value()
-                || collection.generations().stream().anyMatch(each -> each.id().equals(id));
+    private static boolean belongsTo(
+            CollectionImage collection, CollectionId id, CollectionAccess access) {
+        return id.equals(collection.origin())
+                || collection.generations().stream().anyMatch(each -> each.id().equals(id))
+                || (id.value() > collection.origin().value()
+                        && access.version() > CollectionAccess.LOADED.version());
     }
 
     ShardRepairPlan withoutSources() {
