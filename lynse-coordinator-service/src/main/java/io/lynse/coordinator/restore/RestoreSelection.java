@@ -1,11 +1,16 @@
 package io.lynse.coordinator.restore;
 
+import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.restore.RestoreDecision.Cause;
 import io.lynse.coordinator.restore.RestoreDecision.Loss;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.metadata.Resharding;
 import io.lynse.metadata.wire.ImageWire;
+import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredImage;
@@ -18,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -52,17 +58,18 @@ public record RestoreSelection(StoredBackup state, ClusterImage image, List<Stri
                             imageIsSuperseded
                                     ? !RestoreDecision.reflectsLaterMetadata(image, each)
                                     : RestoreDecision.newerThanImage(image, group, each).isEmpty();
+            boolean fellBack = !skipped.isEmpty() && new BucketReader(store).isSuperseded(newest);
+            if (fellBack)
+                usable =
+                        usable.and(
+                                each -> !hasAbandonedTarget(store, stored.cluster(), image, each));
             if (!usable.test(catalog)) {
                 manifest =
-                        sources.newestBefore(
-                                        newest,
-                                        each -> usable.test(CheckpointCatalog.read(store, each)))
+                        newestUsable(store, newest, usable)
                                 .orElseGet(() -> newest.completeAtMostUntil(stored.created()));
                 catalog = CheckpointCatalog.read(store, manifest);
             }
-            if (!manifest.key().equals(newest.key())
-                    || (!skipped.isEmpty() && new BucketReader(store).isSuperseded(manifest)))
-                older.add(group);
+            if (fellBack || !manifest.key().equals(newest.key())) older.add(group);
             manifests.add(manifest);
             catalogs.put(group, catalog);
         }
@@ -75,6 +82,35 @@ public record RestoreSelection(StoredBackup state, ClusterImage image, List<Stri
                         selected.cluster(), selected.name(), selected.created(), stored, manifests),
                 decision.image(),
                 Stream.concat(skipped.stream(), losses.stream().map(Loss::describe)).toList());
+    }
+
+    private static Optional<StoredManifest> newestUsable(
+            ObjectStore store, StoredManifest unusable, Predicate<CheckpointCatalog> usable) {
+        return new RestoreSources(store)
+                .newestBefore(unusable, each -> usable.test(CheckpointCatalog.read(store, each)));
+    }
+
+    /**
+     * Returns whether a shard looks complete, but is open from a switch that was abandoned and
+     * repeated. After a resharding has ended, only the earlier images have the version of its
+     * switch.
+     */
+    private static boolean hasAbandonedTarget(
+            ObjectStore store, String cluster, ClusterImage image, CheckpointCatalog catalog) {
+        for (CollectionImage collection : image.collections().values()) {
+            Resharding running = collection.resharding();
+            CollectionId id = running == null ? collection.id() : running.source().id();
+            CollectionAccess access = catalog.accessOf(id);
+            if (id.value() <= collection.origin().value() || !access.acceptsWrites()) continue;
+            Optional<CollectionImage> switched =
+                    new BucketReader(store)
+                            .imagesAfter(cluster, access.version())
+                            .flatMap(each -> decode(store, each).collection(id).stream())
+                            .findFirst();
+            if (switched.isPresent() && IncompleteShards.isIncomplete(switched.get(), access))
+                return true;
+        }
+        return false;
     }
 
     private static ClusterImage decode(ObjectStore store, StoredImage stored) {

@@ -1,8 +1,5 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.collection.IncompleteShards;
-import io.lynse.coordinator.collection.CatalogDiff;
-import io.lynse.coordinator.collection.CatalogRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.ReshardImages;

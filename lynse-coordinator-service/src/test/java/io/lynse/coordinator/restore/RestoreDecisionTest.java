@@ -1,7 +1,5 @@
 package io.lynse.coordinator.restore;
 
-import io.lynse.coordinator.restore.RestoreDecision;
-import io.lynse.coordinator.restore.CheckpointCatalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.ReshardImages;

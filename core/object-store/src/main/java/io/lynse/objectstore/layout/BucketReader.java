@@ -247,6 +247,27 @@ public final class BucketReader {
         }
     }
 
+    /** Returns the readable images after a version, oldest first. The stream reads them lazily. */
+    public Stream<StoredImage> imagesAfter(String cluster, long metaEpoch) {
+        String after = BucketLayout.image(cluster, metaEpoch);
+        return newestFirst(BucketLayout.imagesPrefix(cluster), ImageKey.class)
+                .map(ObjectInfo::key)
+                .filter(key -> key.compareTo(after) > 0)
+                .toList()
+                .reversed()
+                .stream()
+                .flatMap(
+                        key ->
+                                ifReadable(
+                                        () ->
+                                                Optional.of(
+                                                        read(
+                                                                key,
+                                                                StoredImage::decode,
+                                                                StoredImage::key)))
+                                        .stream());
+    }
+
     public Optional<StoredImage> newestImage(String cluster) {
         return firstUsable(
                 newestFirst(BucketLayout.imagesPrefix(cluster), ImageKey.class),

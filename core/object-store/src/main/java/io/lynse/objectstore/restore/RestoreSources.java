@@ -243,8 +243,7 @@ public final class RestoreSources {
                 StoredManifest manifest = reader.manifest(key);
                 if (condition.test(manifest)) return Optional.of(manifest);
             } catch (ObjectStoreException failed) {
-                if (failed.failure() != StoreFailure.CORRUPT
-                        && failed.failure() != StoreFailure.MISSING) throw failed;
+                if (!failed.isLostObject()) throw failed;
             }
         }
         return Optional.empty();

@@ -1,7 +1,5 @@
 package io.lynse.objectstore.restore;
 
-import io.lynse.objectstore.restore.GuardedObjectStore;
-import io.lynse.objectstore.restore.RestoreSources;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

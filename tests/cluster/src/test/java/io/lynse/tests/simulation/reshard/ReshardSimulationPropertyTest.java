@@ -24,7 +24,10 @@ class ReshardSimulationPropertyTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "352, a backup spans the switch of a load",
-        "400, a load replaces a resharding whose switch is not uploaded"
+        "400, a load replaces a resharding whose switch is not uploaded",
+        "752, an incomplete shard has a key that its source has removed",
+        "1502, a group falls back to an abandoned switch",
+        "1641, a repair meets the shard of an abandoned load"
     })
     void aRareRestoreKeepsItsPromises(long seed, String state) {
         assertThat(ReshardSimulation.run(seed, new ReshardBug(), false).counts())
