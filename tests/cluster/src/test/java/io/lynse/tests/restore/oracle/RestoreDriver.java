@@ -287,8 +287,9 @@ public final class RestoreDriver implements AutoCloseable {
             return true;
         }
         RestoreOracle.check(report, workload.name, workload.history(), List.of(), Map.of());
-        return EqualCluster.status(node)
-                .path("problems")
+        return api.get("/api/v1/cluster/health")
+                .json()
+                .findPath("problems")
                 .toString()
                 .contains(workload.name.toString());
     }
