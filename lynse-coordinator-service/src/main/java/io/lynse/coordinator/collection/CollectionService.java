@@ -3,7 +3,6 @@ package io.lynse.coordinator.collection;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.reshard.WidthPolicy;
 import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.IndexProgress;

@@ -3,6 +3,7 @@ package io.lynse.coordinator.reshard;
 import io.lynse.backend.health.HealthCode;
 import io.lynse.backend.health.HealthProblem;
 import io.lynse.backend.health.HealthReport;
+import io.lynse.coordinator.collection.WidthPolicy;
 import io.lynse.coordinator.reshard.ReshardingLoop.Status;
 import io.lynse.coordinator.reshard.ReshardingRun.Stage;
 import io.lynse.metadata.ClusterImage;

@@ -8,9 +8,7 @@ import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.wire.ReshardWire;
-import io.lynse.wire.v1.CatalogCollection;
-import io.lynse.wire.v1.CatalogState;
+import io.lynse.wire.StoredCatalog;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,9 +32,6 @@ public record CheckpointCatalog(
      * The header of the storage module's {@code CatalogFile}. The manifest has its own checksum.
      */
     private static final int HEADER_BYTES = 16;
-
-    /** Log streams, saved objects and blob companions have ids of 19 digits. */
-    private static final long INTERNAL_ID_MIN = 1_000_000_000_000_000_000L;
 
     public record Shard(CollectionName name, CollectionAccess access) {}
 
@@ -74,7 +69,7 @@ public record CheckpointCatalog(
         }
         try (InputStream in = store.get(file.key(), 0)) {
             in.skipNBytes(HEADER_BYTES);
-            return of(CatalogState.parseFrom(in));
+            return of(new StoredCatalog(in));
         } catch (IOException failure) {
             throw new ObjectStoreException(
                     ObjectStoreException.StoreFailure.UNAVAILABLE,
@@ -83,27 +78,10 @@ public record CheckpointCatalog(
         }
     }
 
-    private static CheckpointCatalog of(CatalogState state) {
+    private static CheckpointCatalog of(StoredCatalog stored) {
         var shards = new HashMap<CollectionId, Shard>();
-        for (CatalogCollection each : state.getCollectionsList()) {
-            if (each.getCollectionId() >= INTERNAL_ID_MIN) continue;
-            shards.put(
-                    new CollectionId(each.getCollectionId()),
-                    new Shard(
-                            new CollectionName(each.getDatabase(), each.getCollection()),
-                            ReshardWire.access(each.getAccess())));
-        }
-        long nextId = state.getNextCollectionId();
-        var skipped = state.getSkippedCollectionIdsList();
-        return new CheckpointCatalog(
-                shards,
-                nextId,
-                id ->
-                        id.value() < nextId
-                                && skipped.stream()
-                                        .noneMatch(
-                                                range ->
-                                                        range.getStart() <= id.value()
-                                                                && id.value() < range.getEnd()));
+        stored.entries()
+                .forEach(each -> shards.put(each.id(), new Shard(each.name(), each.access())));
+        return new CheckpointCatalog(shards, stored.nextCollectionId(), stored::wasCreated);
     }
 }

@@ -34,7 +34,7 @@ public record ReshardImages(ClusterImage image) {
     }
 
     /** Returns a cluster of the equal nodes n0, n1 and so on, with a replication factor of 3. */
-    static ReshardImages equalNodes(int nodes, int groups) {
+    public static ReshardImages equalNodes(int nodes, int groups) {
         List<HostImage> hosts = IntStream.range(0, nodes).mapToObj(ReshardImages::host).toList();
         return prepared(ClusterImage.initial("cluster", 60, groups, 3, List.of(), hosts));
     }

@@ -1,7 +1,8 @@
-package io.lynse.coordinator.reshard;
+package io.lynse.coordinator.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.coordinator.reshard.ReshardImages;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionSpec;

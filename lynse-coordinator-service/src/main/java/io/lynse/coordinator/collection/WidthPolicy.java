@@ -1,4 +1,4 @@
-package io.lynse.coordinator.reshard;
+package io.lynse.coordinator.collection;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -42,7 +42,7 @@ public final class WidthPolicy {
     }
 
     /** Returns the largest number of shards that puts a collection on additional nodes. */
-    static int usefulShardsMax(ClusterImage image) {
+    public static int usefulShardsMax(ClusterImage image) {
         Topology topology = image.topology();
         if (topology == null) return image.shardsMax();
         long nodes =
@@ -54,13 +54,13 @@ public final class WidthPolicy {
     }
 
     /** Returns whether the collection would get a suggestion if it were large enough. */
-    static boolean isNarrow(CollectionImage collection, int usefulShardsMax) {
+    public static boolean isNarrow(CollectionImage collection, int usefulShardsMax) {
         return collection.resharding() == null
                 && usefulShardsMax >= GAIN_MIN * collection.table().groups().size();
     }
 
     /** Returns the number of shards to suggest, or empty if the collection should stay as it is. */
-    static OptionalInt suggest(CollectionImage collection, long rows, int usefulShardsMax) {
+    public static OptionalInt suggest(CollectionImage collection, long rows, int usefulShardsMax) {
         double bytes = (double) rows * collection.dimension() * collection.elementType().bytes();
         double largeShards = Math.max((double) rows / LARGE_SHARD_ROWS, bytes / LARGE_SHARD_BYTES);
         if (!isNarrow(collection, usefulShardsMax)
