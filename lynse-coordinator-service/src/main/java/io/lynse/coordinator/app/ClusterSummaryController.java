@@ -4,6 +4,7 @@ import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamDistribution;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.routetable.Access;
@@ -29,6 +30,7 @@ final class ClusterSummaryController {
     private final StreamCensus streams;
     private final LogSettingsService logSettings;
     private final ReshardingOverview reshardings;
+    private final IncompleteShardMonitor incompleteShards;
     private final @Nullable HostStatusJson hosts;
 
     /**
@@ -43,6 +45,7 @@ final class ClusterSummaryController {
             StreamCensus streams,
             LogSettingsService logSettings,
             ReshardingOverview reshardings,
+            IncompleteShardMonitor incompleteShards,
             @Nullable HostStatusJson hosts) {
         this.authority = authority;
         this.health = health;
@@ -50,6 +53,7 @@ final class ClusterSummaryController {
         this.streams = streams;
         this.logSettings = logSettings;
         this.reshardings = reshardings;
+        this.incompleteShards = incompleteShards;
         this.hosts = hosts;
     }
 
@@ -68,6 +72,7 @@ final class ClusterSummaryController {
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         data.put("retention", logSettings.status().toJson());
         reshardings.addTo(data, image);
+        if (incompleteShards.hasIncompleteShards()) data.replace("status", "healthy", "degraded");
         return Map.of("data", data);
     }
 }

@@ -11,6 +11,7 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.routing.GroupCalls;
@@ -120,6 +121,7 @@ class CoordinatorStreams {
             LogSettingsService settings,
             RestoreService restores,
             ReshardingOverview reshardings,
+            IncompleteShardMonitor incompleteShards,
             ObjectProvider<HostStatusJson> hosts) {
         var census =
                 new StreamCensus(
@@ -128,6 +130,13 @@ class CoordinatorStreams {
                         StreamSizes.byQuery(),
                         () -> settings.current().partitionCount());
         return new ClusterSummaryController(
-                authority, health, restores, census, settings, reshardings, hosts.getIfAvailable());
+                authority,
+                health,
+                restores,
+                census,
+                settings,
+                reshardings,
+                incompleteShards,
+                hosts.getIfAvailable());
     }
 }

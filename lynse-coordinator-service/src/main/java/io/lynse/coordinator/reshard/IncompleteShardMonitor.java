@@ -226,6 +226,16 @@ public final class IncompleteShardMonitor implements AutoCloseable {
     /** Returns the report with one problem for each collection that has incomplete shards. */
     public HealthReport addProblems(HealthReport report) {
         var problems = new ArrayList<>(report.problems());
+        problems.addAll(problems());
+        return HealthReport.of(report.status() == HealthReport.Overall.DOWN, problems);
+    }
+
+    public boolean hasIncompleteShards() {
+        return !problems().isEmpty();
+    }
+
+    private List<HealthProblem> problems() {
+        var problems = new ArrayList<HealthProblem>();
         for (CollectionImage collection : authority.image().collections().values()) {
             List<String> affected =
                     collection.table().groups().stream()
@@ -238,7 +248,7 @@ public final class IncompleteShardMonitor implements AutoCloseable {
                             .toList();
             if (!affected.isEmpty()) problems.add(problem(collection, affected));
         }
-        return HealthReport.of(report.status() == HealthReport.Overall.DOWN, problems);
+        return problems;
     }
 
     private HealthProblem problem(CollectionImage collection, List<String> affected) {

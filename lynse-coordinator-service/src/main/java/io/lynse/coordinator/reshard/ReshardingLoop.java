@@ -20,9 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -140,6 +142,7 @@ public final class ReshardingLoop implements AutoCloseable {
         // Only the active run accesses these fields.
         private @Nullable Deadline graceEnd;
         private boolean backedOff;
+        private final Set<Stage> stagesAfterSwitch = EnumSet.noneOf(Stage.class);
         private boolean cancellationStarted;
         private int costlyFailures;
 
@@ -242,8 +245,12 @@ public final class ReshardingLoop implements AutoCloseable {
             Stage previous = progress.stage();
             progress = next;
             if (next.stage() == previous || next.stage() == Stage.STARTING) return;
+            boolean switched =
+                    next.stage() == Stage.UPLOADING || next.stage() == Stage.GRACE_PERIOD;
+            // Each retry after the switch enters these stages again, which is no progress.
+            if (switched && !stagesAfterSwitch.add(next.stage())) return;
             lastError = "";
-            if (next.stage() == Stage.UPLOADING || next.stage() == Stage.GRACE_PERIOD) {
+            if (switched) {
                 failures = 0;
                 costlyFailures = 0;
             }

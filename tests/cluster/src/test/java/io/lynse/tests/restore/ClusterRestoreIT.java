@@ -230,6 +230,7 @@ class ClusterRestoreIT {
             data.awaitReady();
             assertThat(data.status().at("/restore/missing").toString()).contains("db/narrow");
             await().atMost(Server.TIMEOUT).until(() -> reportsIncompleteShard(api));
+            assertThat(data.status().path("status").asString()).isEqualTo("degraded");
             assertThat(api.post("/count", NARROW).status()).isEqualTo(503);
             awaitRefusal(api, "reshard/repair", NARROW, 409);
 
