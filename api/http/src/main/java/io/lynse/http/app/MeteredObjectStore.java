@@ -50,6 +50,11 @@ record MeteredObjectStore(ObjectStore store, MeterRegistry registry) implements 
     }
 
     @Override
+    public void deleteAll(List<String> keys) {
+        if (!keys.isEmpty()) run("delete", () -> store.deleteAll(keys));
+    }
+
+    @Override
     public boolean keepsDeletedVersions() {
         return store.keepsDeletedVersions();
     }

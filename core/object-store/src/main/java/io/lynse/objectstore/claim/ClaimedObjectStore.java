@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -123,11 +124,29 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
 
     @Override
     public void delete(String key) {
-        BucketKey parsed = BucketLayout.parse(key).orElse(null);
-        // An operator can delete the backup of another cluster.
-        if (parsed == null || parsed instanceof BucketKey.BackupKey) verify(null);
-        else verifyUnlessRecent(parsed.cluster());
+        verifyDeletion(List.of(key));
         store.delete(key);
+    }
+
+    @Override
+    public void deleteAll(List<String> keys) {
+        for (int start = 0; start < keys.size(); start += DELETE_BATCH_MAX) {
+            List<String> batch =
+                    keys.subList(start, Math.min(start + DELETE_BATCH_MAX, keys.size()));
+            verifyDeletion(batch);
+            store.deleteAll(batch);
+        }
+    }
+
+    private void verifyDeletion(List<String> keys) {
+        boolean anyCluster = false;
+        for (String key : keys) {
+            BucketKey parsed = BucketLayout.parse(key).orElse(null);
+            // An operator can delete the backup of another cluster.
+            if (parsed == null || parsed instanceof BucketKey.BackupKey) anyCluster = true;
+            else verifyUnlessRecent(parsed.cluster());
+        }
+        if (anyCluster) verify(null);
     }
 
     private void verifyUnlessRecent(String cluster) {

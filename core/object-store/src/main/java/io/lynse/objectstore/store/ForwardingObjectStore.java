@@ -44,6 +44,11 @@ public abstract class ForwardingObjectStore implements ObjectStore {
     }
 
     @Override
+    public void deleteAll(List<String> keys) {
+        store.deleteAll(keys);
+    }
+
+    @Override
     public boolean keepsDeletedVersions() {
         return store.keepsDeletedVersions();
     }

@@ -13,6 +13,9 @@ import java.util.Optional;
  * then throw {@link ObjectStoreException}. A failed write or deletion may still take effect.
  */
 public interface ObjectStore extends AutoCloseable {
+    /** The number of keys that S3 deletes in one request. */
+    int DELETE_BATCH_MAX = 1_000;
+
     /** One element of a listing. */
     record ObjectInfo(String key, long bytes, Instant modified) {}
 
@@ -55,6 +58,14 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Deletes an object if it exists. */
     void delete(String key);
+
+    /**
+     * Deletes the objects that exist, in any order and with as few requests as the store allows. If
+     * the call fails, any subset of the objects may have been deleted.
+     */
+    default void deleteAll(List<String> keys) {
+        keys.forEach(this::delete);
+    }
 
     /**
      * Returns whether the last deletion left the content behind as a noncurrent version, as a

@@ -3,6 +3,7 @@ package io.lynse.objectstore.store;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
@@ -24,9 +26,11 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
+import software.amazon.awssdk.services.s3.model.DeletedObject;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -40,12 +44,14 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 /**
  * An object store in an S3 bucket. Each uploaded part is buffered and sent with a Content-MD5
@@ -82,6 +88,7 @@ public final class S3ObjectStore implements ObjectStore {
     private final S3Client client;
     private final Semaphore bufferMib = new Semaphore(BUFFERED_MIB_MAX, true);
     private final AtomicBoolean versioned = new AtomicBoolean();
+    private volatile boolean batchesSupported = true;
 
     /** Uses the standard credential chain of the AWS SDK. */
     public S3ObjectStore(S3Bucket settings) {
@@ -97,6 +104,8 @@ public final class S3ObjectStore implements ObjectStore {
                         .region(Region.of(settings.region()))
                         .credentialsProvider(new S3Credentials(credentials))
                         .forcePathStyle(settings.forcePathStyle())
+                        // Many servers require Content-MD5 for DeleteObjects.
+                        .addPlugin(LegacyMd5Plugin.create())
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                         // With 100-continue, HttpURLConnection discards the body of an error.
@@ -337,20 +346,59 @@ public final class S3ObjectStore implements ObjectStore {
         DeleteObjectRequest request =
                 DeleteObjectRequest.builder().bucket(settings.bucket()).key(fullKey(key)).build();
         try {
-            recordVersioning(call("delete", key, () -> client.deleteObject(request)));
+            DeleteObjectResponse response = call("delete", key, () -> client.deleteObject(request));
+            recordVersioning(response.deleteMarker(), response.versionId());
         } catch (ObjectStoreException failed) {
             // Unlike AWS, some servers report the deletion of a missing object as an error.
             if (failed.failure() != StoreFailure.MISSING) throw failed;
         }
     }
 
+    @Override
+    public void deleteAll(List<String> keys) {
+        keys.stream().gather(Gatherers.windowFixed(DELETE_BATCH_MAX)).forEach(this::deleteBatch);
+    }
+
+    /**
+     * A batch succeeds even if some of its keys fail. Each key that the server does not confirm
+     * gets a request of its own, which retries a transient error and explains a permanent one.
+     */
+    private void deleteBatch(List<String> keys) {
+        var confirmed = new HashSet<String>();
+        if (keys.size() > 1 && batchesSupported) {
+            for (DeletedObject object : call("delete", keys.getFirst(), () -> sendBatch(keys))) {
+                confirmed.add(object.key());
+                recordVersioning(object.deleteMarker(), object.deleteMarkerVersionId());
+            }
+        }
+        for (String key : keys) {
+            if (!confirmed.contains(fullKey(key))) delete(key);
+        }
+    }
+
+    private List<DeletedObject> sendBatch(List<String> keys) {
+        List<ObjectIdentifier> objects =
+                keys.stream()
+                        .map(key -> ObjectIdentifier.builder().key(fullKey(key)).build())
+                        .toList();
+        try {
+            return client.deleteObjects(
+                            r -> r.bucket(settings.bucket()).delete(all -> all.objects(objects)))
+                    .deleted();
+        } catch (SdkException failed) {
+            int status = failed instanceof S3Exception response ? response.statusCode() : 0;
+            // Single requests would add to the load of a server that is throttling.
+            if (status == 429 || status == 503) throw failed;
+            if (status == 405 || status == 501) batchesSupported = false;
+            return List.of();
+        }
+    }
+
     /** The response shows the versioning, so the node needs no permission to read that setting. */
-    private void recordVersioning(DeleteObjectResponse response) {
+    private void recordVersioning(@Nullable Boolean deleteMarker, @Nullable String version) {
         // With suspended versioning, the marker has the version "null" and replaces the object.
         boolean kept =
-                Boolean.TRUE.equals(response.deleteMarker())
-                        && response.versionId() != null
-                        && !response.versionId().equals("null");
+                Boolean.TRUE.equals(deleteMarker) && version != null && !version.equals("null");
         if (!versioned.getAndSet(kept) && kept) {
             log.atWarn()
                     .addKeyValue("bucket", settings.bucket())

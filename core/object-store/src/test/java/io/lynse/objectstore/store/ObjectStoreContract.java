@@ -106,6 +106,14 @@ abstract class ObjectStoreContract {
     }
 
     @Test
+    void deletesSeveralObjects() {
+        List.of("a/b", "a/x y+%20&<", "c").forEach(key -> store.put(key, BYTES));
+        store.deleteAll(List.of());
+        store.deleteAll(List.of("a/b", "absent", "a/x y+%20&<"));
+        assertThat(keys("")).containsExactly("c");
+    }
+
+    @Test
     void keysCannotLeaveTheRoot() {
         for (String key : List.of("../a", "/a", "a/../../b", "a//b", "a\\b", ".staging/a")) {
             assertThatIllegalArgumentException().isThrownBy(() -> store.put(key, BYTES));
