@@ -29,11 +29,16 @@ final class RemoteStream implements AutoCloseable {
     final ObservedStore store;
     TestStreams node;
     private final Path directory;
-    private final ShardQueryExecutor executor =
-            new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 0));
+    private final ShardQueryExecutor executor;
     private long nextSecond;
 
     RemoteStream(Path directory) {
+        this(directory, 0);
+    }
+
+    RemoteStream(Path directory, long resultCacheBytes) {
+        executor =
+                new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, resultCacheBytes));
         this.directory = directory;
         store = new ObservedStore(directory.resolve("store"));
         node = open(CACHE_BYTES);

@@ -179,7 +179,7 @@ public final class QueryGate {
             boolean partial = false;
             if (result instanceof QueryOutcome outcome) {
                 countScanned(outcome.scanned());
-                partial = !outcome.failedShards().isEmpty();
+                partial = outcome.isPartial();
             }
             count(partial ? Ending.PARTIAL : Ending.OK);
             return result;

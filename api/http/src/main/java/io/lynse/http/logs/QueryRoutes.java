@@ -16,11 +16,13 @@ import io.lynse.query.api.QueryHint;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.command.CommandKind;
+import io.lynse.query.source.LostBlock;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Serves {@code /query}, {@code /query/stream} and {@code /query/explain}. */
 final class QueryRoutes {
+    private static final int LISTED_BLOCKS_MAX = 100;
 
     private static final int LIMIT_DEFAULT = 1_000;
     private static final int LIMIT_MAX = 50_000;
@@ -108,6 +111,7 @@ final class QueryRoutes {
                         false,
                         0,
                         List.of(),
+                        List.of(),
                         List.of());
         Map<String, Object> meta = meta(outcome, startNanos);
         meta.put(column, deletion.events());
@@ -175,15 +179,36 @@ final class QueryRoutes {
         meta.put("took_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         meta.put("scanned", outcome.scanned());
         if (outcome.approximate()) meta.put("approximate", true);
-        if (!outcome.failedShards().isEmpty()) {
+        if (outcome.isPartial()) {
             meta.put("partial", true);
             meta.put("shards_total", outcome.shardCount());
             meta.put("shards_failed", outcome.failedShards().size());
+        }
+        if (!outcome.skippedBlocks().isEmpty()) {
+            meta.put("blocks_failed", outcome.skippedBlocks().size());
+            meta.put(
+                    "failed_blocks",
+                    outcome.skippedBlocks().stream()
+                            .limit(LISTED_BLOCKS_MAX)
+                            .map(QueryRoutes::block)
+                            .toList());
         }
         if (!outcome.hints().isEmpty()) {
             meta.put("hints", outcome.hints().stream().map(QueryRoutes::hint).toList());
         }
         return meta;
+    }
+
+    private static Map<String, Object> block(QueryOutcome.SkippedBlock skipped) {
+        LostBlock block = skipped.block();
+        var json = new LinkedHashMap<String, Object>();
+        json.put("shard", skipped.shard());
+        json.put("index", block.stream());
+        json.put("events", block.events());
+        json.put("earliest", Instant.EPOCH.plusNanos(block.minTimeNanos()).toString());
+        json.put("latest", Instant.EPOCH.plusNanos(block.maxTimeNanos()).toString());
+        json.put("object", block.object());
+        return json;
     }
 
     private static Map<String, String> hint(QueryHint hint) {

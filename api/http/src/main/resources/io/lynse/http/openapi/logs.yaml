@@ -45,6 +45,7 @@ Log queries:
           - type: object
             properties: {type: {type: string, enum: [aggregate, timechart]}, columns: [string], rows: [[any]], total_rows: integer, has_more: boolean}
       meta: {took_ms: number, scanned: integer, query_id: string, approximate~: boolean, partial~: boolean, shards_total~: integer, shards_failed~: integer,
+             blocks_failed~: integer, failed_blocks~: [{shard: string, index: string, events: integer, earliest: string, latest: string, object: string}],
              deleted~: integer, matched~: integer,
              hints~: [{code: string, message: string, suggestion: string}]}
   shared:

@@ -1,5 +1,7 @@
 package io.lynse.query.api;
 
+import io.lynse.query.source.LostBlock;
+
 import java.util.List;
 
 /**
@@ -11,6 +13,7 @@ import java.util.List;
  *     considered
  * @param approximate whether a distinct count or a percentile is an estimate
  * @param failedShards the shards that were skipped, because the query allows partial results
+ * @param skippedBlocks the lost blocks that the shards skipped for the same reason
  * @param hints empty unless the query asked for hints
  */
 public record QueryOutcome(
@@ -21,6 +24,7 @@ public record QueryOutcome(
         boolean approximate,
         int shardCount,
         List<String> failedShards,
+        List<SkippedBlock> skippedBlocks,
         List<QueryHint> hints) {
     public enum Type {
         EVENTS,
@@ -28,9 +32,16 @@ public record QueryOutcome(
         TIMECHART
     }
 
+    public record SkippedBlock(String shard, LostBlock block) {}
+
     public QueryOutcome {
         columns = List.copyOf(columns);
         failedShards = List.copyOf(failedShards);
+        skippedBlocks = List.copyOf(skippedBlocks);
         hints = List.copyOf(hints);
+    }
+
+    public boolean isPartial() {
+        return !failedShards.isEmpty() || !skippedBlocks.isEmpty();
     }
 }

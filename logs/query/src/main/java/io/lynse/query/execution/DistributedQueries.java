@@ -233,7 +233,9 @@ public final class DistributedQueries implements LogQueries {
                         if (writes) run.writeLookups();
                         long total = Math.max(window.rows(), result.countedRows());
                         List<QueryShard> complete =
-                                run.failedShards().isEmpty() ? current : List.of();
+                                run.failedShards().isEmpty() && run.skippedBlocks().isEmpty()
+                                        ? current
+                                        : List.of();
                         return new QueryOutcome(
                                 main.plan().type(),
                                 window.columns(result.columns()),
@@ -242,6 +244,7 @@ public final class DistributedQueries implements LogQueries {
                                 run.isApproximate(),
                                 current.size(),
                                 run.failedShards(),
+                                run.skippedBlocks(),
                                 hints == null
                                         ? List.of()
                                         : hints.find(

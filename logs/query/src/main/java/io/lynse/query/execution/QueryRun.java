@@ -5,6 +5,7 @@ import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.GroupTable;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryOutcome.SkippedBlock;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.command.Delete;
@@ -22,6 +23,7 @@ import io.lynse.query.syntax.Subquery;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,10 @@ final class QueryRun {
     private final LookupSession lookups;
     private final Embedder embedder;
     private final Set<String> failedShards = new TreeSet<>();
+    private final Set<SkippedBlock> skippedBlocks =
+            new TreeSet<>(
+                    Comparator.comparing(SkippedBlock::shard)
+                            .thenComparingLong(each -> each.block().firstSequence()));
     private final Map<Integer, List<Map<String, Object>>> results = new HashMap<>();
     private long scanned;
     private boolean approximate;
@@ -127,6 +133,7 @@ final class QueryRun {
         pipeline.finish();
         approximate |= pipeline.isApproximate();
         failedShards.addAll(calls.failedShards());
+        skippedBlocks.addAll(calls.skippedBlocks());
         return new Result(pipeline.columns(), countedRows);
     }
 
@@ -150,7 +157,7 @@ final class QueryRun {
         return countsRest ? Math.min(rowsMax, scan.matches()) : 0;
     }
 
-    /** Writes the lookup tables that the query has filled, unless it has skipped a shard. */
+    /** Writes the lookup tables that the query has filled, unless its result is partial. */
     void writeLookups() {
         if (!failedShards.isEmpty()) {
             throw new QueryException(
@@ -159,6 +166,14 @@ final class QueryRun {
                             + String.join(", ", failedShards)
                             + ".",
                     "Retry when they are available.");
+        }
+        if (!skippedBlocks.isEmpty()) {
+            throw new QueryException(
+                    QueryException.Code.SHARDS_UNAVAILABLE,
+                    "outputlookup wrote nothing, because the result lacks the lost object "
+                            + skippedBlocks().getFirst().block().object()
+                            + ".",
+                    "Restore the object, or query another time range.");
         }
         lookups.commit();
     }
@@ -174,5 +189,9 @@ final class QueryRun {
 
     List<String> failedShards() {
         return List.copyOf(failedShards);
+    }
+
+    List<SkippedBlock> skippedBlocks() {
+        return List.copyOf(skippedBlocks);
     }
 }

@@ -1,14 +1,20 @@
 package io.lynse.query.execution;
 
+import io.lynse.error.LynseException;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.source.BlockSummary;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** A view of a snapshot in which only some streams exist. */
 record ScopedSnapshot(EventSnapshot all, NamePatterns visible) implements EventSnapshot {
@@ -45,6 +51,22 @@ record ScopedSnapshot(EventSnapshot all, NamePatterns visible) implements EventS
         return visible.matches(stream)
                 ? all.chunks(stream, minTimeNanos, maxTimeNanos, afterSequence)
                 : List.of();
+    }
+
+    @Override
+    public @Nullable LostBlock lostBlockOf(LynseException failure) {
+        return all.lostBlockOf(failure);
+    }
+
+    @Override
+    public List<LostBlock> findLostBlocks(
+            Predicate<String> streams, long minTimeNanos, long maxTimeNanos) {
+        return all.findLostBlocks(streams.and(visible::matches), minTimeNanos, maxTimeNanos);
+    }
+
+    @Override
+    public EventSnapshot without(Set<Long> blocks) {
+        return new ScopedSnapshot(all.without(blocks), visible);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryOutcome.SkippedBlock;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
@@ -13,6 +14,7 @@ import io.lynse.query.codec.ValueInput;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,10 +22,11 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
- * Calls the shards for one query, and records the ones that a partial result omits. Not
- * thread-safe.
+ * Calls the shards for one query, and records the shards and blocks that a partial result omits.
+ * Not thread-safe.
  */
 final class ShardCalls {
     /** A wait for a shard notices the end of its query within this time. */
@@ -34,6 +37,7 @@ final class ShardCalls {
     private final QueryBudget budget;
     private final Deadline deadline;
     private final Set<String> failed = new TreeSet<>();
+    private final List<SkippedBlock> skippedBlocks = new ArrayList<>();
 
     /** The response of a shard, or the exception that the call threw. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -59,12 +63,27 @@ final class ShardCalls {
         return List.copyOf(failed);
     }
 
+    List<SkippedBlock> skippedBlocks() {
+        return List.copyOf(skippedBlocks);
+    }
+
+    private Set<Long> blocksSkippedBy(QueryShard shard) {
+        return skippedBlocks.stream()
+                .filter(each -> each.shard().equals(shard.name()))
+                .map(each -> each.block().firstSequence())
+                .collect(Collectors.toSet());
+    }
+
+    private byte[] encode(ShardRequest request, Set<Long> skipped) {
+        return new PartialRequest(request, allowPartial ? skipped : null).encode();
+    }
+
     /**
      * Sends a request to all shards in parallel. The consumer gets each response on the calling
      * thread, as it arrives. It gets nothing for a shard that has no streams or is skipped.
      */
     void callAll(ShardRequest request, BiConsumer<QueryShard, ValueInput> consumer) {
-        byte[] encoded = request.encode();
+        byte[] encoded = encode(request, Set.of());
         BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(shards.size() + 1);
         try (var memory = new ReplyMemory(budget, shards.size())) {
             QueryWork.releaseCore();
@@ -92,7 +111,7 @@ final class ShardCalls {
         Reply reply;
         try (var memory = new ReplyMemory(budget, 1)) {
             QueryWork.releaseCore();
-            reply = send(shard, request.encode(), memory);
+            reply = send(shard, encode(request, blocksSkippedBy(shard)), memory);
         }
         if (reply.failure != null || reply.response.length > 0) return open(reply);
         var gone =
@@ -128,8 +147,12 @@ final class ShardCalls {
     }
 
     private @Nullable ValueInput open(Reply reply) {
-        if (reply.failure == null)
-            return reply.response.length == 0 ? null : ShardResponse.open(reply.response);
+        if (reply.failure == null) {
+            if (reply.response.length == 0) return null;
+            return ShardResponse.open(
+                    reply.response,
+                    block -> skippedBlocks.add(new SkippedBlock(reply.shard.name(), block)));
+        }
         if (reply.failure instanceof Error error) throw error;
         if (!(reply.failure instanceof LynseException cause))
             throw (RuntimeException) reply.failure;
@@ -152,7 +175,7 @@ final class ShardCalls {
                     new QueryException(
                             QueryException.Code.SHARDS_UNAVAILABLE,
                             "Shard " + shard.name() + " cannot be read: " + failure.getMessage(),
-                            "Retry later, or set allow_partial to query the other shards.",
+                            "Retry later, or set allow_partial to query the remaining data.",
                             failure.error().code());
         };
     }

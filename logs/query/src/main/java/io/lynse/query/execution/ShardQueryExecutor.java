@@ -14,12 +14,17 @@ import io.lynse.query.plan.RowOrder;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.LostBlock;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /**
  * Runs the shard side of log queries. One instance serves all replicas of a process. Thread-safe.
@@ -35,6 +40,9 @@ public final class ShardQueryExecutor implements AutoCloseable {
 
     /** Errors and stream sizes must be returned even while queries use all memory. */
     private static final int SMALL_RESPONSE_BYTES_MAX = 256 << 10;
+
+    /** After this many lost blocks, probing all others is cheaper than one more run for each. */
+    private static final int LOSSES_BEFORE_PROBE = 2;
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -87,7 +95,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
      */
     public byte[] execute(byte[] request, EventSource source, Deadline deadline) {
         ScopedRequest scoped = ScopedRequest.decode(request);
-        ShardRequest decoded = ShardRequest.decode(scoped.request());
+        PartialRequest partial = PartialRequest.decode(scoped.request());
+        ShardRequest decoded = partial.request();
         requests.increment();
         awaitEvents(decoded, source, deadline);
         try (EventSnapshot snapshot = scoped.restrict(source.snapshot())) {
@@ -105,7 +114,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
                         new LynseError.Unavailable(
                                 "the replica has not applied the events of the query's first page",
                                 RETRY_AFTER));
-            if (!isRepeatable(decoded)) return admitAndRun(decoded, snapshot, deadline);
+            if (!isRepeatable(decoded)) return answer(partial, snapshot, deadline);
             // The key includes the envelope, so requests with different scopes share no result.
             var key =
                     new ShardResultCache.Key(
@@ -114,8 +123,9 @@ public final class ShardQueryExecutor implements AutoCloseable {
                             ByteBuffer.wrap(request.clone()));
             byte[] response = cache.get(source, key);
             if (response == null) {
-                response = admitAndRun(decoded, snapshot, deadline);
-                cache.put(source, key, response);
+                response = answer(partial, snapshot, deadline);
+                // An operator can put a lost object back without changing the snapshot.
+                if (!ShardResponse.isPartial(response)) cache.put(source, key, response);
             }
             return response;
         } catch (QueryException failure) {
@@ -164,7 +174,46 @@ public final class ShardQueryExecutor implements AutoCloseable {
                 || request instanceof ShardRequest.FindDeletion);
     }
 
-    private byte[] admitAndRun(ShardRequest request, EventSnapshot snapshot, Deadline deadline) {
+    /**
+     * A run that finds a lost block is repeated without it, so a response has no part of the block.
+     */
+    private byte[] answer(PartialRequest partial, EventSnapshot snapshot, Deadline deadline) {
+        ShardRequest.Scope scope = partial.scope();
+        if (scope == null || partial.skippedBlocks() == null)
+            return runWithout(Set.of(), partial.request(), snapshot, deadline);
+        var skipped = new HashSet<>(partial.skippedBlocks());
+        var lost = new ArrayList<LostBlock>();
+        while (true) {
+            try {
+                byte[] response = runWithout(skipped, partial.request(), snapshot, deadline);
+                return skipped.isEmpty() ? response : ShardResponse.partial(lost, response);
+            } catch (LynseException failure) {
+                LostBlock block = snapshot.lostBlockOf(failure);
+                if (block == null || !skipped.add(block.firstSequence())) throw failure;
+                lost.add(block);
+            }
+            if (lost.size() != LOSSES_BEFORE_PROBE) continue;
+            for (LostBlock block : admitAndRun(deadline, _ -> findLostBlocks(scope, snapshot)))
+                if (skipped.add(block.firstSequence())) lost.add(block);
+        }
+    }
+
+    private static List<LostBlock> findLostBlocks(
+            ShardRequest.Scope scope, EventSnapshot snapshot) {
+        return snapshot.findLostBlocks(
+                scope.plan()::readsStream, scope.minTimeNanos(), scope.maxTimeNanos());
+    }
+
+    private byte[] runWithout(
+            Set<Long> blocks, ShardRequest request, EventSnapshot snapshot, Deadline deadline) {
+        if (blocks.isEmpty())
+            return admitAndRun(deadline, budget -> dispatch(request, snapshot, budget));
+        try (EventSnapshot rest = snapshot.without(blocks)) {
+            return admitAndRun(deadline, budget -> dispatch(request, rest, budget));
+        }
+    }
+
+    private <T> T admitAndRun(Deadline deadline, Function<QueryBudget, T> work) {
         if (!admission.tryAcquire()) {
             rejectedRequests.increment();
             throw new LynseException(
@@ -173,7 +222,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
                             RETRY_AFTER));
         }
         try (var budget = new QueryBudget(memory, deadline)) {
-            return QueryThreads.call(budget, () -> dispatch(request, snapshot, budget));
+            return QueryThreads.call(budget, () -> work.apply(budget));
         } finally {
             admission.release();
         }

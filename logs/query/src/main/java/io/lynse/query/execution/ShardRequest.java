@@ -264,7 +264,11 @@ sealed interface ShardRequest {
 
     /** Throws Unavailable for a newer protocol version, and InvalidArgument for malformed bytes. */
     static ShardRequest decode(byte[] bytes) {
-        var in = new ValueInput(bytes);
+        return read(new ValueInput(bytes));
+    }
+
+    /** Is like {@link #decode}, and leaves the input at the end of the request. */
+    static ShardRequest read(ValueInput in) {
         try {
             long version = in.readLong();
             checkVersion(version);

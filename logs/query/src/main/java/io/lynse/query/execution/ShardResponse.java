@@ -4,17 +4,21 @@ import io.lynse.query.api.QueryException;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.source.BlockSummary;
+import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Encodes the responses of a shard. The first byte is 0 for success, and the content follows. For a
  * QueryException, the first byte is 1, and the name of the code, the message and the suggestion
- * follow.
+ * follow. If the shard has skipped lost blocks, the byte 2 and their list precede the response.
  */
 final class ShardResponse {
+    private static final int PARTIAL = 2;
+
     private ShardResponse() {}
 
     static ValueOutput success() {
@@ -30,9 +34,44 @@ final class ShardResponse {
                 .take();
     }
 
+    static byte[] partial(List<LostBlock> skipped, byte[] response) {
+        ValueOutput out = new ValueOutput().writeByte(PARTIAL).writeLong(skipped.size());
+        for (LostBlock block : skipped) {
+            out.writeString(block.stream()).writeLong(block.firstSequence());
+            out.writeLong(block.events()).writeLong(block.minTimeNanos());
+            out.writeLong(block.maxTimeNanos()).writeString(block.object());
+        }
+        return out.append(response).take();
+    }
+
+    static boolean isPartial(byte[] response) {
+        return response[0] == PARTIAL;
+    }
+
+    /** Opens the response to a {@link PartialRequest}, and reports the blocks that it lacks. */
+    static ValueInput open(byte[] response, Consumer<LostBlock> onSkipped) {
+        if (!isPartial(response)) return open(response);
+        var in = new ValueInput(response);
+        in.readByte();
+        for (int left = in.readCount(); left > 0; left--) {
+            onSkipped.accept(
+                    new LostBlock(
+                            in.readString(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readString()));
+        }
+        return content(in);
+    }
+
     /** Returns the content of a response that is not empty, or throws its QueryException. */
     static ValueInput open(byte[] response) {
-        var in = new ValueInput(response);
+        return content(new ValueInput(response));
+    }
+
+    private static ValueInput content(ValueInput in) {
         if (!in.readBoolean()) return in;
         throw new QueryException(
                 QueryException.Code.valueOf(in.readString()),

@@ -1,8 +1,13 @@
 package io.lynse.query.source;
 
+import io.lynse.error.LynseException;
 import io.lynse.wire.v1.DeleteEvents;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * An immutable view of the events of one replica. Its files stay readable until it is closed.
@@ -46,6 +51,27 @@ public interface EventSnapshot extends AutoCloseable {
      */
     List<EventChunk> chunks(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence);
+
+    /** Returns the block whose loss has caused the failure of a read, or null for another cause. */
+    default @Nullable LostBlock lostBlockOf(LynseException failure) {
+        return null;
+    }
+
+    /** Finds lost blocks with one small request for each remote segment in the inclusive range. */
+    default List<LostBlock> findLostBlocks(
+            Predicate<String> streams, long minTimeNanos, long maxTimeNanos) {
+        return List.of();
+    }
+
+    /**
+     * Returns a snapshot without some blocks. The caller must close it, and must not cache its
+     * results.
+     *
+     * @param blocks their first sequence numbers
+     */
+    default EventSnapshot without(Set<Long> blocks) {
+        throw new UnsupportedOperationException("this source cannot skip blocks");
+    }
 
     /** Returns false while too many deleted events wait for the rewrite of their files. */
     default boolean acceptsDeletion() {

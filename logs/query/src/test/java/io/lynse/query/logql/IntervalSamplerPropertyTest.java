@@ -62,6 +62,7 @@ class IntervalSamplerPropertyTest {
                             false,
                             1,
                             List.of(),
+                            List.of(),
                             List.of());
                 };
         var kept = new ArrayList<Long>();

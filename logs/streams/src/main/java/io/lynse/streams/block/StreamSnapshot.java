@@ -9,6 +9,7 @@ import io.lynse.query.source.BlockSummary;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.streams.remote.RemoteSegment;
@@ -28,12 +29,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** The streams of a replica between two entries. It retains their segments until it is closed. */
@@ -145,7 +149,7 @@ public final class StreamSnapshot implements EventSnapshot {
 
     @Override
     public List<BlockSummary> blocks() {
-        return blocksByStream.values().stream().flatMap(List::stream).map(this::describe).toList();
+        return allBlocks().map(this::describe).toList();
     }
 
     private BlockSummary describe(EventBlock block) {
@@ -239,6 +243,67 @@ public final class StreamSnapshot implements EventSnapshot {
                                 || chunk.maxTimeNanos() < minTimeNanos
                                 || chunk.minTimeNanos() > maxTimeNanos);
         return MaskedChunk.mask(chunks, deleted);
+    }
+
+    @Override
+    public @Nullable LostBlock lostBlockOf(LynseException failure) {
+        return describeLost(segment -> segment.isReportedLostBy(failure)).findFirst().orElse(null);
+    }
+
+    @Override
+    public List<LostBlock> findLostBlocks(
+            Predicate<String> streams, long minTimeNanos, long maxTimeNanos) {
+        List<RemoteSegment> inRange =
+                allBlocks()
+                        .filter(block -> streams.test(block.stream()))
+                        .flatMap(block -> block.remote().stream())
+                        .filter(segment -> segment.object().overlaps(minTimeNanos, maxTimeNanos))
+                        .toList();
+        return describeLost(RemoteSegment.findLost(inRange)::contains).toList();
+    }
+
+    private Stream<EventBlock> allBlocks() {
+        return blocksByStream.values().stream().flatMap(List::stream);
+    }
+
+    private Stream<LostBlock> describeLost(Predicate<RemoteSegment> isLost) {
+        return allBlocks()
+                .flatMap(
+                        block ->
+                                block.remote().stream()
+                                        .filter(isLost)
+                                        .limit(1)
+                                        .map(segment -> describeLost(block, segment)));
+    }
+
+    private static LostBlock describeLost(EventBlock block, RemoteSegment segment) {
+        StreamSummary size = summarize(block.stream(), List.of(block));
+        return new LostBlock(
+                block.stream(),
+                block.firstSequence(),
+                size.events(),
+                size.minTimeNanos(),
+                size.maxTimeNanos(),
+                segment.location());
+    }
+
+    @Override
+    public EventSnapshot without(Set<Long> blocks) {
+        SortedMap<String, List<EventBlock>> rest =
+                allBlocks()
+                        .filter(block -> !blocks.contains(block.firstSequence()))
+                        .collect(
+                                Collectors.groupingBy(
+                                        EventBlock::stream, TreeMap::new, Collectors.toList()));
+        return new StreamSnapshot(
+                rest,
+                eventIds,
+                contentIds,
+                changedLsn,
+                erasureLsn,
+                lastSequence,
+                version,
+                revision);
     }
 
     @Override

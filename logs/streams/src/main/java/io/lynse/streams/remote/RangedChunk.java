@@ -131,7 +131,7 @@ final class RangedChunk implements ChunkBytes {
     public RuntimeException onCorruption(CorruptSegmentException corruption) {
         return whole != null
                 ? whole.onCorruption(corruption)
-                : remote.cache.downloads.corrupt(corruption);
+                : remote.cache.downloads.corrupt(remote.object(), corruption);
     }
 
     @Override

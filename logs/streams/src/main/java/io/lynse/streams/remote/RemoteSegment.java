@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -85,13 +88,59 @@ public final class RemoteSegment implements SummarizedSegment {
     public static List<EventChunk> chunks(List<RemoteSegment> segments) {
         var pattern = new ScanPattern();
         var chunks = new ArrayList<EventChunk>();
-        var indexes = new ArrayList<CompletableFuture<SegmentIndex>>();
-        for (int next = 0; next < segments.size(); next++) {
-            while (indexes.size() < Math.min(segments.size(), next + PARALLEL_INDEX_READS))
-                indexes.add(segments.get(indexes.size()).index());
-            chunks.addAll(segments.get(next).chunks(ScanWait.await(indexes.get(next)), pattern));
-        }
+        readEach(
+                segments,
+                RemoteSegment::index,
+                (segment, index) -> chunks.addAll(segment.chunks(index, pattern)));
         return chunks;
+    }
+
+    /** Returns the segments whose chunk index is missing or corrupt in the store. */
+    public static Set<RemoteSegment> findLost(List<RemoteSegment> segments) {
+        var lost = new HashSet<RemoteSegment>();
+        readEach(
+                segments,
+                segment -> segment.cache.start(segment::isLost),
+                (segment, isLost) -> {
+                    if (isLost) lost.add(segment);
+                });
+        return lost;
+    }
+
+    private boolean isLost() {
+        try {
+            var _ = fetchIndex();
+            return false;
+        } catch (LynseException failure) {
+            if (isReportedLostBy(failure)) return true;
+            throw failure;
+        }
+    }
+
+    /**
+     * Returns whether a read has failed because this segment is missing or corrupt in the store.
+     */
+    public boolean isReportedLostBy(LynseException failure) {
+        return failure.getCause() instanceof LostSegmentException lost && lost.concerns(object);
+    }
+
+    /** Returns the full location of the object, for messages. */
+    public String location() {
+        return cache.downloads.locate(object);
+    }
+
+    /** Runs one read for each segment in parallel, and consumes the results in order. */
+    private static <T> void readEach(
+            List<RemoteSegment> segments,
+            Function<RemoteSegment, Future<T>> start,
+            BiConsumer<RemoteSegment, T> consumer) {
+        var reads = new ArrayList<Future<T>>();
+        for (int next = 0; next < segments.size(); next++) {
+            while (reads.size() < Math.min(segments.size(), next + PARALLEL_INDEX_READS))
+                reads.add(start.apply(segments.get(reads.size())));
+            RemoteSegment segment = segments.get(next);
+            consumer.accept(segment, ScanWait.await(reads.get(next)));
+        }
     }
 
     private List<EventChunk> chunks(SegmentIndex loaded, ScanPattern pattern) {
@@ -116,13 +165,16 @@ public final class RemoteSegment implements SummarizedSegment {
 
     private SegmentIndex readIndex() {
         SegmentIndex local = localIndex.readSegmentIndex();
-        if (local != null) return local;
+        return local != null ? local : fetchIndex();
+    }
+
+    private SegmentIndex fetchIndex() {
         int bytes = SegmentIndex.tailBytes(object.description());
         var tail = new ByteRange(object.description().bytes() - bytes, bytes);
         try {
             return SegmentIndex.read(cache.downloads.read(object, tail), object.description());
         } catch (CorruptSegmentException corruption) {
-            throw cache.downloads.corrupt(corruption);
+            throw cache.downloads.corrupt(object, corruption);
         }
     }
 

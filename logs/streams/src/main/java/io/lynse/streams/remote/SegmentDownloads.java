@@ -154,15 +154,16 @@ final class SegmentDownloads {
                     case MISCONFIGURED, UNAVAILABLE ->
                             "failed to download " + segment + ": " + failure.getMessage();
                 },
-                cause);
+                failure.isLostObject() ? new LostSegmentException(object, cause) : cause);
     }
 
     private LynseException corrupt(SegmentObject object, String reason) {
-        return corrupt(new CorruptSegmentException(locate(object), reason));
+        return corrupt(object, new CorruptSegmentException(locate(object), reason));
     }
 
-    LynseException corrupt(CorruptSegmentException corruption) {
-        return unavailable(corruption.getMessage() + RESTORE, corruption);
+    LynseException corrupt(SegmentObject object, CorruptSegmentException corruption) {
+        return unavailable(
+                corruption.getMessage() + RESTORE, new LostSegmentException(object, corruption));
     }
 
     private LynseException unavailable(String reason, @Nullable Exception cause) {

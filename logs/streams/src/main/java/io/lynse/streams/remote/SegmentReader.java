@@ -90,7 +90,7 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
             return index.layout(
                     chunk, cache.downloads.read(remote.object(), index.directory(chunk)));
         } catch (CorruptSegmentException corruption) {
-            throw cache.downloads.corrupt(corruption);
+            throw cache.downloads.corrupt(remote.object(), corruption);
         }
     }
 
@@ -189,7 +189,7 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
         try {
             HeapSegmentInput bytes =
                     ScanWait.await(cache.start(() -> cache.downloads.read(remote.object(), range)));
-            return new UncachedBytes(bytes, cache.downloads, releaseMemory);
+            return new UncachedBytes(bytes, remote, releaseMemory);
         } catch (RuntimeException failure) {
             releaseMemory.run();
             throw failure;
@@ -201,12 +201,11 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
         return remote;
     }
 
-    private record UncachedBytes(
-            SegmentInput input, SegmentDownloads downloads, Runnable releaseMemory)
+    private record UncachedBytes(SegmentInput input, RemoteSegment remote, Runnable releaseMemory)
             implements ChunkBytes {
         @Override
         public RuntimeException onCorruption(CorruptSegmentException corruption) {
-            return downloads.corrupt(corruption);
+            return remote.cache.downloads.corrupt(remote.object(), corruption);
         }
 
         @Override

@@ -14,4 +14,10 @@ public record SegmentObject(String key, SegmentDescription description) {
                     "an object key must have 1 to " + KEY_LENGTH_MAX + " characters");
         }
     }
+
+    /** Returns false only if the segment has no event between the two times, both inclusive. */
+    public boolean overlaps(long minTimeNanos, long maxTimeNanos) {
+        return description.maxTimeNanos() >= minTimeNanos
+                && description.minTimeNanos() <= maxTimeNanos;
+    }
 }

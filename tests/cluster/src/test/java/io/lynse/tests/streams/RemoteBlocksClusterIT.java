@@ -108,6 +108,23 @@ class RemoteBlocksClusterIT {
             Path moved = Files.move(object, directory.resolve("moved"));
             assertThat(events.query("stats sum(n)").json().at("/error/message").asString())
                     .contains(object.toString());
+            var partial =
+                    coordinator
+                            .api()
+                            .post(
+                                    "/api/v1/query",
+                                    Map.of(
+                                            "q",
+                                            "from app | stats count, sum(n)",
+                                            "allow_partial",
+                                            true))
+                            .orFail("query")
+                            .json();
+            assertThat(partial.at("/meta/partial").asBoolean()).isTrue();
+            assertThat(partial.at("/meta/failed_blocks/0/object").asString())
+                    .isEqualTo(object.toString());
+            assertThat(partial.at("/data/rows/0/0").asInt())
+                    .isEqualTo(300 - partial.at("/meta/failed_blocks/0/events").asInt());
             Files.move(moved, object);
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, 300));
             assertThat(blockObjects()).as("each block was uploaded once").hasSize(6);

@@ -133,10 +133,11 @@ function hints(meta, { query, range }) {
 }
 
 /** @param {import('./rows.js').Meta} meta */
-function accuracy({ partial, approximate, shards_failed: failed, shards_total: total }) {
+function accuracy({ partial, approximate, shards_failed: failed, shards_total: total, blocks_failed: blocks }) {
   const missing = html`
     <p class="notice warning" role="alert">
-      <strong>Partial result.</strong> ${failed} of ${total} shard groups could not be read.
+      <strong>Partial result.</strong> ${failed ? `${failed} of ${total} shard groups could not be read.` : nothing}
+      ${blocks ? `The object store has lost ${blocks} of the log blocks.` : nothing}
       The <a href="#/cluster">Cluster page</a> shows the cause.
     </p>
   `;

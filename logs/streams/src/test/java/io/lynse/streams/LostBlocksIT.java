@@ -1,0 +1,98 @@
+package io.lynse.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.model.Deadline;
+import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryOutcome;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Queries over remote blocks, some of which the store has lost. */
+class LostBlocksIT {
+    private static final int BLOCKS = 5;
+    private static final int BLOCK_EVENTS = 2100;
+    private static final String SCAN = "stats count, max(_raw)";
+
+    @TempDir Path temporary;
+    private RemoteStream stream;
+    private final List<Path> objects = new ArrayList<>();
+    private final List<Map<String, Object>> rows = new ArrayList<>();
+
+    @BeforeEach
+    void uploadBlocks() {
+        stream = new RemoteStream(temporary, 1 << 20);
+        for (int block = 0; block < BLOCKS; block++) {
+            stream.appendBlock(
+                    1, IntStream.range(0, BLOCK_EVENTS).mapToObj(n -> "n=" + n).toList());
+            stream.upload();
+            stream.store.list("").stream()
+                    .map(each -> Path.of(stream.store.locate(each.key())))
+                    .filter(path -> !objects.contains(path))
+                    .forEach(objects::add);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        stream.close();
+    }
+
+    private QueryOutcome runPartial(String text) {
+        rows.clear();
+        var query = new LogQuery("from main | " + text, Long.MIN_VALUE, Long.MAX_VALUE, true);
+        return stream.queries()
+                .run(query, 0, Long.MAX_VALUE, rows::add, Deadline.after(Duration.ofMinutes(1)));
+    }
+
+    private static List<Path> skipped(QueryOutcome outcome) {
+        assertThat(outcome.failedShards()).isEmpty();
+        return outcome.skippedBlocks().stream()
+                .map(each -> Path.of(each.block().object()))
+                .toList();
+    }
+
+    @Test
+    void onlyAPartialQuerySkipsALostBlockAndItsResultIsNotCached() throws IOException {
+        Path lost = objects.get(1);
+        Path moved = Files.move(lost, temporary.resolve("moved"));
+
+        assertThat(skipped(runPartial(SCAN))).containsExactly(lost);
+        assertThat(rows.getFirst()).containsEntry("count", 4L * BLOCK_EVENTS);
+        assertThat(skipped(runPartial("fields n"))).containsExactly(lost);
+        assertThat(rows).as("two pages").hasSize(4 * BLOCK_EVENTS);
+        assertThat(skipped(runPartial("stats count by _source"))).containsExactly(lost);
+        assertThatThrownBy(() -> stream.run(SCAN))
+                .isInstanceOf(QueryException.class)
+                .hasMessageContaining(lost.toString());
+
+        Files.move(moved, lost);
+        assertThat(runPartial(SCAN).isPartial()).isFalse();
+        assertThat(rows.getFirst()).containsEntry("count", 5L * BLOCK_EVENTS);
+    }
+
+    @Test
+    void allMissingAndCorruptBlocksAreNamed() throws IOException {
+        for (Path object : objects.subList(0, 3)) Files.delete(object);
+        byte[] bytes = Files.readAllBytes(objects.get(3));
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(objects.get(3), bytes);
+
+        assertThat(skipped(runPartial(SCAN))).isEqualTo(objects.subList(0, 4));
+        assertThat(rows.getFirst()).containsEntry("count", (long) BLOCK_EVENTS);
+    }
+}
