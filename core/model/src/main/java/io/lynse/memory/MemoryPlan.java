@@ -82,6 +82,7 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             case GRAPH_BUILDS -> Allowance.upTo(heap / 4);
             case LOADED_GRAPHS, CODE_INDEXES, FIELD_INDEXES, RESULT_CACHE ->
                     Allowance.upTo(heap / 8);
+            case SWEEPS -> Allowance.upTo(heap / 8);
             case SYSLOG -> Allowance.upTo(48 * MIB);
             // All members must keep the same ids, so the pool counts them but cannot refuse them.
             case EVENT_IDS -> Allowance.upTo(heap / 4);

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +38,12 @@ record MeteredObjectStore(ObjectStore store, MeterRegistry registry) implements 
     @Override
     public List<ObjectInfo> list(String prefix) {
         return call("list", () -> store.list(prefix));
+    }
+
+    /** The time and the outcome include the work of the visitor. */
+    @Override
+    public void scan(String prefix, Consumer<ObjectInfo> visitor) {
+        run("scan", () -> store.scan(prefix, visitor));
     }
 
     @Override

@@ -51,14 +51,7 @@ public final class BackupService implements MeterBinder {
         this.source = source;
         this.configured = configured;
         this.sweep =
-                configured
-                        .store()
-                        .map(
-                                store ->
-                                        new GarbageSweep(
-                                                store,
-                                                configured.gracePeriod(),
-                                                GarbageSweep.OBJECTS_MAX));
+                configured.store().map(store -> new GarbageSweep(store, configured.gracePeriod()));
     }
 
     /**
@@ -156,7 +149,15 @@ public final class BackupService implements MeterBinder {
                 () -> {
                     if (dryRun) return garbage.dryRun(source.cluster(), Instant.now());
                     source.requireSoleWriter();
-                    return garbage.run(source.cluster(), Instant.now(), progress);
+                    // A sweep can take minutes, so it repeats the checks for each batch.
+                    return garbage.run(
+                            source.cluster(),
+                            Instant.now(),
+                            progress.andThen(
+                                    _ -> {
+                                        source.requireLeader();
+                                        source.requireSoleWriter();
+                                    }));
                 });
     }
 

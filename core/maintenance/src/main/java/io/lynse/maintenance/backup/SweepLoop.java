@@ -1,5 +1,6 @@
 package io.lynse.maintenance.backup;
 
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.task.PeriodicTask;
@@ -33,21 +34,14 @@ public final class SweepLoop implements AutoCloseable {
     }
 
     private void sweep() {
-        // Each batch releases the lock, so a backlog does not block backups.
-        while (sweepBatch() && !task.isClosed()) {}
-    }
-
-    /** Returns whether garbage remains. */
-    private boolean sweepBatch() {
         try {
-            Map<String, Object> result = backups.sweep(false, _ -> {}).result();
-            if (Objects.equals(result.get("objects"), 0)) return false;
+            Map<String, Object> result = backups.sweep(false, _ -> requireOpen()).result();
+            if (Objects.equals(result.get("objects"), 0)) return;
             log.atInfo()
                     .addKeyValue("objects", result.get("objects"))
                     .addKeyValue("bytes", result.get("bytes"))
-                    .addKeyValue("remaining", result.get("remaining"))
                     .log("garbage deleted from the object store");
-            return !Objects.equals(result.get("remaining"), 0);
+
         } catch (LynseException notLeader) {
             log.atDebug().addKeyValue("reason", notLeader.getMessage()).log("sweep skipped");
         } catch (ObjectStoreException failed) {
@@ -55,7 +49,13 @@ public final class SweepLoop implements AutoCloseable {
                     .addKeyValue("reason", failed.getMessage())
                     .log("sweep of the object store failed");
         }
-        return false;
+    }
+
+    private void requireOpen() {
+        if (task.isClosed()) {
+            throw new LynseException(
+                    new LynseError.Unavailable("this node is stopping", Duration.ofSeconds(1)));
+        }
     }
 
     @Override

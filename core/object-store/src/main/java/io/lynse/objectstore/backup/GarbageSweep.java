@@ -18,73 +18,91 @@ import java.util.function.Consumer;
 /** Deletes the garbage that {@link GarbageScan} finds, and counts its work. Thread-safe. */
 public final class GarbageSweep {
 
-    /** Bounds the duration of one sweep and the size of its report. */
-    public static final int OBJECTS_MAX = 10_000;
+    /** Bounds the number of objects that a report names. */
+    private static final int LISTED_MAX = 10_000;
 
     private final ObjectStore store;
     private final Duration grace;
-    private final int objectsMax;
     private final AtomicLong runs = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong deletedObjects = new AtomicLong();
     private final AtomicLong deletedBytes = new AtomicLong();
 
-    public GarbageSweep(ObjectStore store, Duration grace, int objectsMax) {
+    public GarbageSweep(ObjectStore store, Duration grace) {
         this.store = store;
         this.grace = grace;
-        this.objectsMax = objectsMax;
     }
 
     /** Lists what {@link #run} would delete. */
     public BackupReport dryRun(String cluster, Instant now) {
-        return report(GarbageScan.find(store, cluster, now, grace), true);
+        var totals = new Totals();
+        GarbageScan.find(store, cluster, now, grace, totals::add);
+        return report(totals, true);
     }
 
     /**
-     * Deletes garbage up to the limit.
+     * Deletes all garbage.
      *
+     * @param progress is called before each batch, and can throw to stop the sweep
      * @throws ObjectStoreException if a root is unreadable, in which case nothing is deleted, or if
      *     a deletion fails
      */
     public BackupReport run(String cluster, Instant now, Consumer<String> progress) {
         try {
             progress.accept("looking for garbage");
-            List<ObjectInfo> garbage = GarbageScan.find(store, cluster, now, grace);
-            int count = Math.min(garbage.size(), objectsMax);
-            for (int i = 0; i < count; i++) {
-                progress.accept("deleted %d of %d objects".formatted(i, count));
-                store.delete(garbage.get(i).key());
-                deletedObjects.incrementAndGet();
-                deletedBytes.addAndGet(garbage.get(i).bytes());
-            }
+            var totals = new Totals();
+            GarbageScan.find(
+                    store,
+                    cluster,
+                    now,
+                    grace,
+                    batch -> {
+                        progress.accept("deleted " + totals.objects + " objects");
+                        store.deleteAll(batch.stream().map(ObjectInfo::key).toList());
+                        totals.add(batch);
+                        deletedObjects.addAndGet(batch.size());
+                        deletedBytes.addAndGet(batch.stream().mapToLong(ObjectInfo::bytes).sum());
+                    });
             runs.incrementAndGet();
-            return report(garbage, false);
+            return report(totals, false);
         } catch (RuntimeException failed) {
             failures.incrementAndGet();
             throw failed;
         }
     }
 
-    private BackupReport report(List<ObjectInfo> garbage, boolean dryRun) {
-        List<ObjectInfo> batch = garbage.subList(0, Math.min(garbage.size(), objectsMax));
+    /** The garbage of one sweep. */
+    private static final class Totals {
+        final List<ObjectInfo> listed = new ArrayList<>();
+        int objects;
+        long bytes;
+
+        void add(List<ObjectInfo> batch) {
+            objects += batch.size();
+            for (ObjectInfo each : batch) {
+                bytes += each.bytes();
+                if (listed.size() < LISTED_MAX) listed.add(each);
+            }
+        }
+    }
+
+    private BackupReport report(Totals totals, boolean dryRun) {
         var lines = new ArrayList<String>();
         var listed = new ArrayList<Map<String, Object>>();
-        for (ObjectInfo each : batch) {
+        for (ObjectInfo each : totals.listed) {
             String reason = reason(BucketLayout.parse(each.key()).orElseThrow());
             listed.add(Map.of("key", each.key(), "bytes", each.bytes(), "reason", reason));
             if (dryRun) lines.add(store.locate(each.key()) + ": " + reason);
         }
-        long bytes = batch.stream().mapToLong(ObjectInfo::bytes).sum();
-        int remaining = garbage.size() - batch.size();
+        if (dryRun && totals.objects > listed.size()) {
+            lines.add("and " + (totals.objects - listed.size()) + " more");
+        }
         lines.add(
-                "%s %d objects, %s%s"
+                "%s %d objects, %s"
                         .formatted(
                                 dryRun ? "would delete" : "deleted",
-                                batch.size(),
-                                Quantities.decimalSize(bytes),
-                                remaining == 0
-                                        ? ""
-                                        : "; " + remaining + " more remain for the next sweep"));
+                                totals.objects,
+                                Quantities.decimalSize(totals.bytes)));
         boolean versioned = store.keepsDeletedVersions();
         if (versioned) {
             lines.add(
@@ -99,11 +117,11 @@ public final class GarbageSweep {
                         "dry_run",
                         dryRun,
                         "objects",
-                        batch.size(),
+                        totals.objects,
                         "bytes",
-                        bytes,
+                        totals.bytes,
                         "remaining",
-                        remaining,
+                        0,
                         "garbage",
                         listed),
                 null);

@@ -149,7 +149,8 @@ public final class BucketReader {
         return epochs.isEmpty() ? Epoch.NONE : epochs.getLast();
     }
 
-    private List<Epoch> epochs(String cluster, ShardGroupId group) {
+    /** Returns the epochs that have any object, in ascending order. */
+    public List<Epoch> epochs(String cluster, ShardGroupId group) {
         return directories(BucketLayout.groupPrefix(cluster, group), BucketLayout::decodeEpoch);
     }
 

@@ -1,107 +1,176 @@
 package io.lynse.objectstore.policy;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketKey;
+import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredRestorePlan;
-import io.lynse.objectstore.policy.SweepPolicy.GroupRoots;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
-/** Reads the input of {@link SweepPolicy} from a store. It deletes nothing. */
+/** Streams the listing of one cluster through {@link SweepPolicy}. It deletes nothing. */
 public final class GarbageScan {
-    private GarbageScan() {}
+    /** Covers one page of a listing, one batch and the report of a sweep. */
+    private static final long BUFFER_BYTES = 8 << 20;
+
+    private final ObjectStore store;
+    private final BucketReader reader;
+    private final String cluster;
+    private final Instant cutoff;
+    private final MemoryAccount memory = MemoryPool.ofThisProcess().open(MemoryUse.SWEEPS);
+    private final SweepPolicy policy;
+
+    private GarbageScan(ObjectStore store, String cluster, Instant cutoff) {
+        this.store = store;
+        this.reader = new BucketReader(store);
+        this.cluster = cluster;
+        this.cutoff = cutoff;
+        policy = new SweepPolicy(cluster, cutoff, this::charge);
+    }
 
     /**
-     * Returns the garbage of one cluster. The caller must delete the objects in this order, and
-     * stop at the first failure, so that no retained manifest loses a file.
+     * Passes the garbage of one cluster to a consumer, in batches. The consumer must delete a batch
+     * or throw before it returns, so that no manifest outlives its files.
      *
      * @param now a time before this call. A backup that is stored during the scan is safe only
      *     because the grace period is measured from before the scan.
      * @throws ObjectStoreException if a root cannot be read or the sweep is on hold, because any
      *     object could be in use
      */
-    public static List<ObjectInfo> find(
-            ObjectStore store, String cluster, Instant now, Duration grace) {
-        var reader = new BucketReader(store);
-        Instant cutoff = now.minus(grace);
-        List<ObjectInfo> listing = store.list(BucketLayout.clusterPrefix(cluster));
-        String hold = BucketLayout.sweepHold(cluster);
-        if (listing.stream().anyMatch(info -> info.key().equals(hold))) {
-            throw new ObjectStoreException(
-                    ObjectStoreException.StoreFailure.MISCONFIGURED,
-                    "sweeps are on hold, because two copies of one data directory have used this"
-                            + " prefix, and the other copy may need its log blocks. When only one"
-                            + " copy is still needed, delete "
-                            + store.locate(hold),
-                    null);
-        }
-        Map<String, StoredManifest> roots =
-                read(reader, SweepPolicy.roots(cluster, listing, cutoff));
-        // A backup can be deleted once a restore has stored its plan, so the plans are read last.
-        Stream<StoredManifest> pinned =
-                Stream.<Supplier<Stream<StoredManifest>>>of(
-                                () -> reader.backupManifests(cluster),
-                                () -> pinnedByOthers(store, cluster, cutoff))
-                        .flatMap(Supplier::get);
-        return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned);
+    public static void find(
+            ObjectStore store,
+            String cluster,
+            Instant now,
+            Duration grace,
+            Consumer<List<ObjectInfo>> batches) {
+        var scan = new GarbageScan(store, cluster, now.minus(grace));
+        scan.run(() -> scan.findGarbage(batches));
     }
 
-    private static Stream<StoredManifest> pinnedByOthers(
-            ObjectStore store, String cluster, Instant cutoff) {
-        var reader = new BucketReader(store);
-        // A backup that was imported from copied directories has a cluster without a plan.
-        return reader.clusterIds().stream()
-                .filter(other -> !other.equals(cluster))
-                .flatMap(
-                        other ->
-                                Stream.concat(
-                                        reader
-                                                .restorePlan(other)
-                                                .map(plan -> dependencies(store, plan, cutoff))
-                                                .orElse(List.of())
-                                                .stream(),
-                                        reader.backupManifests(other)));
+    private void run(Runnable search) {
+        try {
+            // A small heap must still be able to sweep.
+            charge(Math.min(BUFFER_BYTES, memory.bytesMax() / 2));
+            requireNoHold();
+            search.run();
+        } finally {
+            memory.set(0);
+        }
+    }
+
+    private void findGarbage(Consumer<List<ObjectInfo>> batches) {
+        var superseded = new ArrayList<String>();
+        for (ShardGroupId group : reader.groups(cluster)) {
+            GroupRoots roots = roots(cluster, group);
+            policy.addRoots(roots, reader::manifest);
+            for (Epoch epoch : roots.epochsWithGarbage()) {
+                superseded.add(BucketLayout.manifestsPrefix(cluster, group, epoch));
+            }
+        }
+        store.scan(BucketLayout.imagesPrefix(cluster), policy::addImage);
+        pinBackupsAndRestores();
+        for (String prefix : superseded) select(prefix, policy::isGarbage, batches);
+        select(
+                BucketLayout.clusterPrefix(cluster),
+                (key, info) -> !(key instanceof ManifestKey) && policy.isGarbage(key, info),
+                batches);
+    }
+
+    private void select(
+            String prefix,
+            BiPredicate<BucketKey, ObjectInfo> condition,
+            Consumer<List<ObjectInfo>> batches) {
+        var batch = new ArrayList<ObjectInfo>();
+        store.scan(
+                prefix,
+                info -> {
+                    BucketKey key = BucketLayout.parse(info.key()).orElse(null);
+                    if (key != null && condition.test(key, info)) batch.add(info);
+                    if (batch.size() == ObjectStore.DELETE_BATCH_MAX) flush(batch, batches);
+                });
+        if (!batch.isEmpty()) flush(batch, batches);
+    }
+
+    private void flush(List<ObjectInfo> batch, Consumer<List<ObjectInfo>> batches) {
+        requireNoHold();
+        batches.accept(List.copyOf(batch));
+        batch.clear();
+    }
+
+    private void requireNoHold() {
+        String hold = BucketLayout.sweepHold(cluster);
+        if (store.list(hold).stream().noneMatch(info -> info.key().equals(hold))) return;
+        throw new ObjectStoreException(
+                StoreFailure.MISCONFIGURED,
+                "sweeps are on hold, because two copies of one data directory have used this"
+                        + " prefix, and the other copy may need its log blocks. When only one"
+                        + " copy is still needed, delete "
+                        + store.locate(hold),
+                null);
+    }
+
+    private GroupRoots roots(String owner, ShardGroupId group) {
+        var roots = new GroupRoots(cutoff);
+        for (Epoch epoch : reader.epochs(owner, group)) {
+            store.scan(BucketLayout.manifestsPrefix(owner, group, epoch), roots::add);
+        }
+        return roots;
+    }
+
+    private void pinBackupsAndRestores() {
+        // A backup can be deleted once a restore has stored its plan, so the plans are read last.
+        reader.backupManifests(cluster).forEach(policy::pin);
+        for (String other : reader.clusterIds()) {
+            if (other.equals(cluster)) continue;
+            reader.restorePlan(other).ifPresent(this::pinDependencies);
+            // A backup that was imported from copied directories has a cluster without a plan.
+            reader.backupManifests(other).forEach(policy::pin);
+        }
     }
 
     /**
-     * Returns manifests that cover all objects of other clusters that a restored cluster reads. A
-     * group only ever drops such references, so the oldest manifest of each epoch covers the rest.
+     * Pins all objects of other clusters that a restored cluster reads. A group only ever drops
+     * such references, so the oldest manifest of each epoch covers the rest.
      */
-    private static List<StoredManifest> dependencies(
-            ObjectStore store, StoredRestorePlan plan, Instant cutoff) {
-        var reader = new BucketReader(store);
-        List<ObjectInfo> listing = store.list(BucketLayout.groupsPrefix(plan.cluster()));
-        // A manifest needs its objects until its own cluster has deleted it, whatever its age.
-        var manifests =
-                new ArrayList<>(
-                        read(reader, SweepPolicy.roots(plan.cluster(), listing, Instant.MIN))
-                                .values());
-        Map<ShardGroupId, GroupRoots> roots = SweepPolicy.roots(plan.cluster(), listing, cutoff);
-        for (StoredManifest source : plan.source().manifests()) {
-            GroupRoots own = roots.get(source.group());
-            if (own == null || !own.hasHorizon()) manifests.add(source);
+    private void pinDependencies(StoredRestorePlan plan) {
+        var independent = new HashSet<ShardGroupId>();
+        for (ShardGroupId group : reader.groups(plan.cluster())) {
+            GroupRoots roots = roots(plan.cluster(), group);
+            // A manifest needs its objects until its own cluster has deleted it, whatever its age.
+            roots.keysOfAnyAge().forEach(key -> policy.pin(reader.manifest(key)));
+            if (roots.hasHorizon()) independent.add(group);
         }
-        return manifests;
+        for (StoredManifest source : plan.source().manifests()) {
+            if (!independent.contains(source.group())) policy.pin(source);
+        }
     }
 
-    private static Map<String, StoredManifest> read(
-            BucketReader reader, Map<ShardGroupId, GroupRoots> roots) {
-        var manifests = new HashMap<String, StoredManifest>();
-        for (GroupRoots group : roots.values()) {
-            group.keys().forEach(key -> manifests.put(key, reader.manifest(key)));
+    private void charge(long bytes) {
+        if (bytes <= 0) {
+            memory.release(-bytes);
+        } else if (!memory.tryReserve(bytes)) {
+            memory.countRefusal();
+            throw new ObjectStoreException(
+                    StoreFailure.UNAVAILABLE,
+                    "the heap has no room for the keys that a sweep must keep; retry later, delete"
+                            + " old backups, or increase the heap",
+                    null);
         }
-        return manifests;
     }
 }

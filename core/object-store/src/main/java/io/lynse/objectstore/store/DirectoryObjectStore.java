@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Stores each object as a file whose path below the root is its key. Several processes may share
@@ -54,7 +55,7 @@ public final class DirectoryObjectStore implements ObjectStore {
                 DurableFiles.fsync(parent(this.root));
             }
             var staged = new ArrayList<ObjectInfo>();
-            collect(ObjectKeys.STAGING + "/", "", staged);
+            visit(ObjectKeys.STAGING + "/", "", staged::add);
             Instant cutoff = Instant.now().minus(ABANDONED_AFTER);
             for (ObjectInfo upload : staged) {
                 if (upload.modified().isBefore(cutoff)) {
@@ -139,38 +140,48 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     @Override
     public List<ObjectInfo> list(String prefix) {
-        int nameStart = ObjectKeys.checkPrefix(prefix).lastIndexOf('/') + 1;
         var objects = new ArrayList<ObjectInfo>();
-        try {
-            collect(prefix.substring(0, nameStart), prefix.substring(nameStart), objects);
-            checkRoot();
-        } catch (IOException failed) {
-            throw failure("list", prefix, failed);
-        }
+        scan(prefix, objects::add);
         objects.sort(Comparator.comparing(ObjectInfo::key));
         return objects;
     }
 
-    private void collect(String directory, String namePrefix, List<ObjectInfo> objects)
+    @Override
+    public void scan(String prefix, Consumer<ObjectInfo> visitor) {
+        int nameStart = ObjectKeys.checkPrefix(prefix).lastIndexOf('/') + 1;
+        try {
+            visit(prefix.substring(0, nameStart), prefix.substring(nameStart), visitor);
+            checkRoot();
+        } catch (IOException failed) {
+            throw failure("list", prefix, failed);
+        }
+    }
+
+    private void visit(String directory, String namePrefix, Consumer<ObjectInfo> visitor)
             throws IOException {
-        for (String name : names(directory)) {
-            if (!name.startsWith(namePrefix)) continue;
-            String key = directory + name;
-            BasicFileAttributes file;
-            try {
-                file =
-                        Files.readAttributes(
-                                root.resolve(key),
-                                BasicFileAttributes.class,
-                                LinkOption.NOFOLLOW_LINKS);
-            } catch (NoSuchFileException deletedMeanwhile) {
-                continue;
-            }
-            if (file.isDirectory()) {
-                collect(key + "/", "", objects);
-            } else if (file.isRegularFile()) {
-                objects.add(new ObjectInfo(key, file.size(), file.lastModifiedTime().toInstant()));
-            }
+        anyName(
+                directory,
+                name -> {
+                    if (name.startsWith(namePrefix)) visitEntry(directory + name, visitor);
+                    return false;
+                });
+    }
+
+    private void visitEntry(String key, Consumer<ObjectInfo> visitor) throws IOException {
+        BasicFileAttributes file;
+        try {
+            file =
+                    Files.readAttributes(
+                            root.resolve(key),
+                            BasicFileAttributes.class,
+                            LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return;
+        }
+        if (file.isDirectory()) {
+            visit(key + "/", "", visitor);
+        } else if (file.isRegularFile()) {
+            visitor.accept(new ObjectInfo(key, file.size(), file.lastModifiedTime().toInstant()));
         }
     }
 
@@ -178,9 +189,12 @@ public final class DirectoryObjectStore implements ObjectStore {
     public List<String> listDirectories(String prefix) {
         var directories = new ArrayList<String>();
         try {
-            for (String name : names(ObjectKeys.checkDirectory(prefix))) {
-                if (containsObject(prefix + name + "/")) directories.add(name);
-            }
+            anyName(
+                    ObjectKeys.checkDirectory(prefix),
+                    name -> {
+                        if (containsObject(prefix + name + "/")) directories.add(name);
+                        return false;
+                    });
             checkRoot();
         } catch (IOException failed) {
             throw failure("list", prefix, failed);
@@ -190,28 +204,33 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
 
     private boolean containsObject(String directory) throws IOException {
-        for (String name : names(directory)) {
-            if (Files.isRegularFile(root.resolve(directory + name), LinkOption.NOFOLLOW_LINKS)
-                    || containsObject(directory + name + "/")) {
-                return true;
-            }
-        }
-        return false;
+        return anyName(
+                directory,
+                name ->
+                        Files.isRegularFile(
+                                        root.resolve(directory + name), LinkOption.NOFOLLOW_LINKS)
+                                || containsObject(directory + name + "/"));
     }
 
-    /** Returns the names in a directory that can be part of a key, or none if it does not exist. */
-    private List<String> names(String directory) throws IOException {
-        var names = new ArrayList<String>();
+    private interface NameCondition {
+        boolean test(String name) throws IOException;
+    }
+
+    /** Streams the names in a directory until one meets the condition. */
+    private boolean anyName(String directory, NameCondition condition) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(directory))) {
-            entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
+            for (Path entry : entries) {
+                String name = String.valueOf(entry.getFileName());
+                // Only root may read lost+found, which exists if the store has its own file system.
+                if (!ObjectKeys.isValid(name) || name.equals("lost+found")) continue;
+                if (condition.test(name)) return true;
+            }
+            return false;
         } catch (NoSuchFileException | NotDirectoryException absent) {
-            return List.of();
+            return false;
         } catch (DirectoryIteratorException failed) {
             throw new IOException(failed.getMessage(), failed);
         }
-        // Only root may read lost+found, which exists if the store has its own file system.
-        names.removeIf(name -> !ObjectKeys.isValid(name) || name.equals("lost+found"));
-        return names;
     }
 
     @Override

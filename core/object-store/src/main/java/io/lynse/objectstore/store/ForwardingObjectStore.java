@@ -3,6 +3,7 @@ package io.lynse.objectstore.store;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Passes every call to another store. A subclass overrides the calls that it changes. */
 public abstract class ForwardingObjectStore implements ObjectStore {
@@ -31,6 +32,11 @@ public abstract class ForwardingObjectStore implements ObjectStore {
     @Override
     public List<ObjectInfo> list(String prefix) {
         return store.list(prefix);
+    }
+
+    @Override
+    public void scan(String prefix, Consumer<ObjectInfo> visitor) {
+        store.scan(prefix, visitor);
     }
 
     @Override

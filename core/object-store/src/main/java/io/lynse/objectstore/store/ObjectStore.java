@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Immutable objects under string keys. Keys are relative to the configured prefix, and use {@code
@@ -47,6 +48,14 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Returns the objects whose keys start with the prefix, sorted by key. */
     List<ObjectInfo> list(String prefix);
+
+    /**
+     * Like {@link #list}, in any order and without retaining the listing. The visitor may delete
+     * the objects that it has received.
+     */
+    default void scan(String prefix, Consumer<ObjectInfo> visitor) {
+        list(prefix).forEach(visitor);
+    }
 
     /**
      * Returns the distinct names of the next level below a prefix that contain further levels,

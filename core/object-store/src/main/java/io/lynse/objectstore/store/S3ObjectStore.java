@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -296,17 +297,26 @@ public final class S3ObjectStore implements ObjectStore {
 
     @Override
     public List<ObjectInfo> list(String prefix) {
-        ListObjectsV2Request request = listing(ObjectKeys.checkPrefix(prefix)).build();
-        return call(
-                "list",
-                prefix,
-                () ->
-                        client.listObjectsV2Paginator(request).contents().stream()
-                                .map(this::info)
-                                // Other tools create markers for folders, such as "a/".
-                                .filter(object -> ObjectKeys.isValid(object.key()))
-                                .sorted(Comparator.comparing(ObjectInfo::key))
-                                .toList());
+        var objects = new ArrayList<ObjectInfo>();
+        scan(prefix, objects::add);
+        objects.sort(Comparator.comparing(ObjectInfo::key));
+        return objects;
+    }
+
+    @Override
+    public void scan(String prefix, Consumer<ObjectInfo> visitor) {
+        String token = null;
+        do {
+            ListObjectsV2Request request =
+                    listing(ObjectKeys.checkPrefix(prefix)).continuationToken(token).build();
+            var page = call("list", prefix, () -> client.listObjectsV2(request));
+            page.contents().stream()
+                    .map(this::info)
+                    // Other tools create markers for folders, such as "a/".
+                    .filter(object -> ObjectKeys.isValid(object.key()))
+                    .forEach(visitor);
+            token = page.nextContinuationToken();
+        } while (token != null && !token.isEmpty());
     }
 
     private ObjectInfo info(S3Object object) {

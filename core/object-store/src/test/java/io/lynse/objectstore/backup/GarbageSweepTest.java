@@ -1,37 +1,43 @@
 package io.lynse.objectstore.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.objectstore.layout.BucketLayout;
-import io.lynse.objectstore.store.DirectoryObjectStore;
-import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.claim.SweepHold;
+import io.lynse.objectstore.store.ObjectStoreException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 
 class GarbageSweepTest {
     @TempDir Path directory;
 
     @Test
-    void oneSweepDeletesNoMoreThanItsLimit() {
-        var store = new DirectoryObjectStore(directory);
-        for (int epoch = 1; epoch <= 4; epoch++)
-            store.put(BucketLayout.image("c", epoch), new byte[1]);
-        var sweep = new GarbageSweep(store, Duration.ofHours(1), 2);
-        Instant later = Instant.now().plus(Duration.ofHours(2));
+    void listsTheFilesOnceAndDeletesInBatchesAfterTheManifests() {
+        var bucket = new GeneratedBucket(directory, 12_500);
 
-        assertThat(sweep.run("c", later, _ -> {}).result())
-                .containsEntry("objects", 2)
-                .containsEntry("remaining", 1);
-        assertThat(sweep.run("c", later, _ -> {}).result())
-                .containsEntry("objects", 1)
-                .containsEntry("remaining", 0);
-        assertThat(store.list(""))
-                .extracting(ObjectStore.ObjectInfo::key)
-                .containsExactly(BucketLayout.image("c", 4));
+        Map<String, Object> result = bucket.sweep(_ -> {}).result();
+
+        assertThat(result).containsEntry("objects", 12_501).containsEntry("remaining", 0);
+        assertThat((List<?>) result.get("garbage")).hasSize(10_000);
+        assertThat(bucket.fileListings).isOne();
+        assertThat(bucket.batchSizes).hasSize(14).startsWith(1, 1_000).endsWith(1_000, 500);
+    }
+
+    @Test
+    void aHoldStopsARunningSweep() {
+        var bucket = new GeneratedBucket(directory, 5_000);
+        Consumer<String> hold =
+                _ -> {
+                    if (!bucket.batchSizes.isEmpty()) SweepHold.store(bucket, "c");
+                };
+
+        assertThatThrownBy(() -> bucket.sweep(hold)).isInstanceOf(ObjectStoreException.class);
+        assertThat(bucket.batchSizes).containsExactly(1, 1_000);
     }
 }

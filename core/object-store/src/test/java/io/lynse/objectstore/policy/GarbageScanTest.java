@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** In the cluster "source", one block has expired. Other objects decide whether it is garbage. */
@@ -74,9 +75,9 @@ class GarbageScanTest {
 
     private List<String> garbage() {
         Instant later = Instant.now().plus(Duration.ofDays(2));
-        return GarbageScan.find(store, "source", later, Duration.ofDays(1)).stream()
-                .map(ObjectInfo::key)
-                .toList();
+        var garbage = new ArrayList<ObjectInfo>();
+        GarbageScan.find(store, "source", later, Duration.ofDays(1), garbage::addAll);
+        return garbage.stream().map(ObjectInfo::key).toList();
     }
 
     private void publish(StoredManifest manifest) {

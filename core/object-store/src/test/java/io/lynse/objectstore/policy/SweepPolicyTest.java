@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 
 class SweepPolicyTest {
     private static final ShardGroupId GROUP = new ShardGroupId("g");
@@ -80,7 +80,7 @@ class SweepPolicyTest {
         assertThat(garbage(List.of(block, file, horizon, recent(next.key())), HORIZON, next))
                 .isEmpty();
         assertThat(garbage(List.of(block, file, horizon, old(next.key())), next))
-                .containsExactly(horizon, block, file);
+                .containsExactly(block, file, horizon);
     }
 
     @Test
@@ -138,7 +138,19 @@ class SweepPolicyTest {
     private static List<ObjectInfo> garbage(List<ObjectInfo> listing, StoredManifest... roots) {
         var byKey = new HashMap<String, StoredManifest>();
         for (StoredManifest root : roots) byKey.put(root.key(), root);
-        return SweepPolicy.garbage("c", listing, CUTOFF, byKey, Stream.of(BACKUP));
+        var policy = new SweepPolicy("c", CUTOFF, _ -> {});
+        var group = new GroupRoots(CUTOFF);
+        listing.forEach(group::add);
+        listing.forEach(policy::addImage);
+        policy.addRoots(group, key -> Objects.requireNonNull(byKey.get(key)));
+        policy.pin(BACKUP);
+        return listing.stream()
+                .filter(
+                        info ->
+                                BucketLayout.parse(info.key())
+                                        .filter(key -> policy.isGarbage(key, info))
+                                        .isPresent())
+                .toList();
     }
 
     private static Arguments kept(String what, ObjectInfo object) {

@@ -55,8 +55,8 @@ class MinioStoreE2E extends S3StoreContract {
         try (S3Client client = client(endpoint());
                 ObjectStore bucket = open("versioned", REGION, endpoint(), CREDENTIALS)) {
             client.createBucket(request -> request.bucket("versioned"));
-            var sweep = new GarbageSweep(new GuardedObjectStore(bucket), Duration.ofHours(1), 1);
-            for (int epoch = 1; epoch <= 4; epoch++)
+            var sweep = new GarbageSweep(new GuardedObjectStore(bucket), Duration.ofHours(1));
+            for (int epoch = 1; epoch <= 2; epoch++)
                 bucket.put(BucketLayout.image("c", epoch), BYTES);
             Instant later = Instant.now().plus(Duration.ofHours(2));
             assertThat(sweep.run("c", later, _ -> {}).result())
@@ -68,6 +68,7 @@ class MinioStoreE2E extends S3StoreContract {
                             request.bucket("versioned")
                                     .versioningConfiguration(
                                             v -> v.status(BucketVersioningStatus.ENABLED)));
+            bucket.put(BucketLayout.image("c", 3), BYTES);
             assertThat(sweep.run("c", later, _ -> {}).result())
                     .containsEntry("objects", 1)
                     .containsEntry("versioned_bucket", true);
@@ -77,6 +78,7 @@ class MinioStoreE2E extends S3StoreContract {
                             request.bucket("versioned")
                                     .versioningConfiguration(
                                             v -> v.status(BucketVersioningStatus.SUSPENDED)));
+            bucket.put(BucketLayout.image("c", 4), BYTES);
             assertThat(sweep.run("c", later, _ -> {}).result())
                     .containsEntry("objects", 1)
                     .containsEntry("versioned_bucket", false);

@@ -13,6 +13,7 @@ import io.lynse.tests.simulation.PlantedBug;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Hooks for planting bugs in the bucket simulation. Each method is the correct behavior. */
@@ -56,6 +57,8 @@ public class BucketBug extends PlantedBug {
     /** Returns the objects that a leader deletes. */
     public List<ObjectInfo> garbage(
             ObjectStore store, String cluster, Instant now, Duration grace) {
-        return GarbageScan.find(store, cluster, now, grace);
+        var garbage = new ArrayList<ObjectInfo>();
+        GarbageScan.find(store, cluster, now, grace, garbage::addAll);
+        return garbage;
     }
 }

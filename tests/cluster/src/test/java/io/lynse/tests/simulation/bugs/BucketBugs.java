@@ -9,14 +9,13 @@ import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredCluster.ClusterOrigin;
 import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.policy.SweepPolicy;
+import io.lynse.objectstore.store.ForwardingObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 import io.lynse.tests.simulation.bucket.BucketBug;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 
@@ -90,15 +89,16 @@ final class BucketBugs {
         @Override
         public List<ObjectInfo> garbage(
                 ObjectStore store, String cluster, Instant now, Duration grace) {
-            var reader = new BucketReader(store);
-            Instant cutoff = now.minus(grace);
-            List<ObjectInfo> listing = store.list(BucketLayout.clusterPrefix(cluster));
-            var roots = new HashMap<String, StoredManifest>();
-            for (var group : SweepPolicy.roots(cluster, listing, cutoff).values()) {
-                group.keys().forEach(key -> roots.put(key, reader.manifest(key)));
-            }
-            return SweepPolicy.garbage(
-                    cluster, listing, cutoff, roots, reader.backupManifests(cluster));
+            var alone =
+                    new ForwardingObjectStore(store) {
+                        @Override
+                        public List<String> listDirectories(String prefix) {
+                            return prefix.isEmpty()
+                                    ? List.of(cluster)
+                                    : super.listDirectories(prefix);
+                        }
+                    };
+            return super.garbage(alone, cluster, now, grace);
         }
     }
 
