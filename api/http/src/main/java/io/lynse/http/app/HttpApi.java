@@ -139,6 +139,9 @@ public class HttpApi {
                     // Ratis logs every vote and role change, and a page of text at startup. Lynse
                     // logs the metadata events that operators need.
                     Map.entry("logging.level.org.apache.ratis", "warn"),
+                    // At debug level, the S3 client logs session tokens and the content of objects.
+                    Map.entry("logging.level.org.apache.hc", "warn"),
+                    Map.entry("logging.level.software.amazon.awssdk", "info"),
                     // gRPC logs each failed name lookup, such as while a pod restarts. Lynse logs
                     // an unreachable node once.
                     Map.entry("logging.level.io.grpc.internal.ManagedChannelImpl", "error"),

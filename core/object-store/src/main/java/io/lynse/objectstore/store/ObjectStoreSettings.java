@@ -1,9 +1,12 @@
 package io.lynse.objectstore.store;
 
+import io.lynse.net.CaBundle;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The location of an object store. It contains no credentials. An invalid value causes an {@link
@@ -28,13 +31,15 @@ public sealed interface ObjectStoreSettings {
      * @param prefix the start of all keys; normalized to be empty or to end with {@code /}
      * @param endpoint the URL of an S3-compatible server, or null for AWS
      * @param forcePathStyle whether the bucket is in the URL's path instead of its host name
+     * @param caBundle the path of a PEM file with additional CAs, or null for {@code AWS_CA_BUNDLE}
      */
     record S3Bucket(
             String bucket,
             String region,
             String prefix,
             @Nullable URI endpoint,
-            boolean forcePathStyle)
+            boolean forcePathStyle,
+            @Nullable String caBundle)
             implements ObjectStoreSettings {
 
         public S3Bucket {
@@ -56,6 +61,21 @@ public sealed interface ObjectStoreSettings {
                                 + " query or credentials; set credentials in AWS_ACCESS_KEY_ID and"
                                 + " AWS_SECRET_ACCESS_KEY");
             }
+        }
+
+        public S3Bucket(
+                String bucket,
+                String region,
+                String prefix,
+                @Nullable URI endpoint,
+                boolean forcePathStyle) {
+            this(bucket, region, prefix, endpoint, forcePathStyle, null);
+        }
+
+        /** Reads the additional CAs, unless the endpoint uses plain HTTP. */
+        public Optional<CaBundle> readCaBundle() {
+            if (endpoint != null && "http".equals(endpoint.getScheme())) return Optional.empty();
+            return CaBundle.configured("storage.s3_ca_bundle", caBundle, System.getenv());
         }
 
         private static String normalize(String prefix) {

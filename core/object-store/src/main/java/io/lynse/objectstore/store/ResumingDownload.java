@@ -2,6 +2,9 @@ package io.lynse.objectstore.store;
 
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.http.Abortable;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +20,9 @@ final class ResumingDownload extends InputStream {
     record DownloadBody(InputStream in, long bytes) {}
 
     private static final int RESUMES_MAX = 2;
+
+    /** Reading this much of an unwanted body is cheaper than opening a new connection. */
+    private static final int DRAINED_BYTES_MAX = 64 << 10;
 
     private final String location;
     private final LongFunction<DownloadBody> request;
@@ -57,7 +63,7 @@ final class ResumingDownload extends InputStream {
     }
 
     private void resume(Exception cause) {
-        close();
+        release(false);
         if (++resumes > RESUMES_MAX) {
             throw new ObjectStoreException(
                     StoreFailure.UNAVAILABLE,
@@ -70,9 +76,15 @@ final class ResumingDownload extends InputStream {
 
     @Override
     public void close() {
+        release(position <= end && end - position <= DRAINED_BYTES_MAX);
+    }
+
+    /** Closing a response reads the rest of its body, unless the response was aborted. */
+    private void release(boolean reuseConnection) {
+        if (!reuseConnection && in instanceof Abortable response) response.abort();
         try {
             in.close();
-        } catch (IOException _) {
+        } catch (IOException | AbortedException _) {
             // The connection is discarded, and no data is lost.
         }
     }

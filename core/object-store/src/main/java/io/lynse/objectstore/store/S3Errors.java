@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * Translates the failures of the AWS SDK into messages that state the fix. A message quotes the
@@ -120,11 +121,13 @@ final class S3Errors {
             if (cause instanceof S3Credentials.UnavailableException) {
                 return misconfigured(String.valueOf(cause.getMessage()));
             }
-            if (cause instanceof SSLHandshakeException) {
+            if (cause instanceof SSLHandshakeException
+                    || cause instanceof SSLPeerUnverifiedException) {
                 return unavailable(
-                        "the TLS handshake with %s failed: %s. Check storage.s3_endpoint, and that"
+                        "the TLS handshake with %s failed: %s. Check storage.s3_endpoint."
                                         .formatted(server(settings), cause.getMessage())
-                                + " the JVM's trust store has the server's CA.");
+                                + " For a private CA, set storage.s3_ca_bundle or AWS_CA_BUNDLE to"
+                                + " its PEM file.");
             }
             root = cause;
         }

@@ -16,7 +16,6 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -42,12 +41,10 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,31 +62,25 @@ public final class S3ObjectStore implements ObjectStore {
     static final int PART_BYTES = 8 << 20;
 
     private static final int PARTS_MAX = 10_000; // the limit of S3
-    private static final int BUFFERED_MIB_MAX = 32;
     private static final int ATTEMPTS = 3;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     /** The limit for a request with all its attempts. A download's body is not included. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration CALL_TIMEOUT_PER_MIB = Duration.ofSeconds(4);
+    /** Allows for four parts that share a link of 256 KiB/s. A stall is detected much sooner. */
+    private static final Duration CALL_TIMEOUT_PER_MIB = Duration.ofSeconds(16);
 
     private static final Logger log = LoggerFactory.getLogger(S3ObjectStore.class);
-
-    static {
-        // By default, the JDK keeps 5 idle connections to a host. Most of the parallel range
-        // requests of a query would then need a TLS handshake.
-        System.getProperties().putIfAbsent("http.maxConnections", "32");
-    }
 
     private final S3Bucket settings;
     private final AwsCredentialsProvider credentials;
     private final int pageSize;
     private final S3Client client;
-    private final Semaphore bufferMib = new Semaphore(BUFFERED_MIB_MAX, true);
+    private final S3HttpClient http;
+    private final UploadBuffers buffers = new UploadBuffers();
     private final AtomicBoolean versioned = new AtomicBoolean();
     private volatile boolean batchesSupported = true;
+    private volatile boolean closed;
 
     /** Uses the standard credential chain of the AWS SDK. */
     public S3ObjectStore(S3Bucket settings) {
@@ -97,6 +88,15 @@ public final class S3ObjectStore implements ObjectStore {
     }
 
     S3ObjectStore(S3Bucket settings, AwsCredentialsProvider credentials, int pageSize) {
+        this(settings, credentials, pageSize, S3HttpClient.STALL_TIMEOUT);
+    }
+
+    S3ObjectStore(
+            S3Bucket settings,
+            AwsCredentialsProvider credentials,
+            int pageSize,
+            Duration writeTimeout) {
+        http = new S3HttpClient(settings, writeTimeout);
         this.settings = settings;
         this.credentials = credentials;
         this.pageSize = pageSize;
@@ -109,13 +109,10 @@ public final class S3ObjectStore implements ObjectStore {
                         .addPlugin(LegacyMd5Plugin.create())
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                        // With 100-continue, HttpURLConnection discards the body of an error.
+                        // 100-continue would add a round trip to each upload.
                         .serviceConfiguration(
                                 s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
-                        .httpClientBuilder(
-                                UrlConnectionHttpClient.builder()
-                                        .connectionTimeout(CONNECT_TIMEOUT)
-                                        .socketTimeout(READ_TIMEOUT))
+                        .httpClient(http)
                         .overrideConfiguration(
                                 all ->
                                         all.apiCallTimeout(CALL_TIMEOUT)
@@ -143,7 +140,7 @@ public final class S3ObjectStore implements ObjectStore {
                 part ->
                         client.putObject(
                                 request.contentMD5(Md5Utils.md5AsBase64(part)).build(), body(part));
-        call("write", key, () -> withPart(key, content, 0, bytes, send));
+        call("write", key, () -> buffers.sendWhole(locate(key), content, bytes, send));
     }
 
     private Object putInParts(String key, long bytes, ObjectContent content) {
@@ -153,17 +150,13 @@ public final class S3ObjectStore implements ObjectStore {
                         .uploadId();
         try {
             long partBytes = Math.max(PART_BYTES, Math.ceilDiv(bytes, PARTS_MAX));
-            var parts = new ArrayList<CompletedPart>();
-            for (long offset = 0; offset < bytes; offset += partBytes) {
-                int number = parts.size() + 1;
-                parts.add(
-                        withPart(
-                                key,
-                                content,
-                                offset,
-                                Math.min(partBytes, bytes - offset),
-                                part -> uploadPart(fullKey, uploadId, number, part)));
-            }
+            List<CompletedPart> parts =
+                    buffers.sendParts(
+                            locate(key),
+                            content,
+                            bytes,
+                            partBytes,
+                            (number, part) -> uploadPart(fullKey, uploadId, number, part));
             return client.completeMultipartUpload(
                     CompleteMultipartUploadRequest.builder()
                             .bucket(settings.bucket())
@@ -201,37 +194,13 @@ public final class S3ObjectStore implements ObjectStore {
                             .bucket(settings.bucket())
                             .key(fullKey)
                             .uploadId(uploadId)
-                            .overrideConfiguration(r -> r.apiCallTimeout(CONNECT_TIMEOUT))
+                            .overrideConfiguration(
+                                    r -> r.apiCallTimeout(S3HttpClient.CONNECT_TIMEOUT))
                             .build());
         } catch (RuntimeException failed) {
             reason.addSuppressed(failed);
         } finally {
             if (interrupted) Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Reads a part into memory and sends it. Waits while other uploads use the buffer budget. */
-    private <T> T withPart(
-            String key, ObjectContent content, long offset, long bytes, Function<byte[], T> send) {
-        int mib = (int) Math.min(bytes >> 20, BUFFERED_MIB_MAX);
-        try {
-            // A fair semaphore would queue even a request for no permits.
-            if (mib > 0) bufferMib.acquire(mib);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new ObjectStoreException(
-                    StoreFailure.UNAVAILABLE,
-                    "The upload of " + locate(key) + " was interrupted.",
-                    interrupted);
-        }
-        try {
-            var part = new byte[Math.toIntExact(bytes)];
-            try (var source = new ContentReader(locate(key), content, offset)) {
-                source.readFully(part, part.length);
-            }
-            return send.apply(part);
-        } finally {
-            bufferMib.release(mib);
         }
     }
 
@@ -430,7 +399,9 @@ public final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void close() {
+        closed = true;
         client.close();
+        http.close();
         if (credentials instanceof SdkAutoCloseable closeable) closeable.close();
     }
 
@@ -443,6 +414,12 @@ public final class S3ObjectStore implements ObjectStore {
             return request.get();
         } catch (SdkException | UncheckedIOException failed) {
             throw S3Errors.explain(settings, action, locate(key), failed);
+        } catch (RuntimeException failed) {
+            if (!closed) throw failed;
+            throw new ObjectStoreException(
+                    StoreFailure.UNAVAILABLE,
+                    "Cannot " + action + " " + locate(key) + ": the store is closed.",
+                    failed);
         }
     }
 }

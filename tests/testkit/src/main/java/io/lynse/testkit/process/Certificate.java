@@ -12,11 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
 /** A certificate for 127.0.0.1 and its private key, as PEM files. */
 public record Certificate(Path certificate, Path privateKey) {
 
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final String ALIAS = "node";
+    private static final String SIGNED_ALIAS = "signed";
 
     /** Generates a self-signed certificate with the JDK's keytool. */
     public static Certificate generate(Path directory, String name) throws IOException {
@@ -34,11 +38,29 @@ public record Certificate(Path certificate, Path privateKey) {
      */
     public Certificate sign(String name) throws IOException {
         Path directory = Objects.requireNonNull(certificate.getParent());
-        Files.copy(
-                Path.of(certificate.toString().replaceFirst("crt$", "p12")),
-                directory.resolve(name + ".p12"));
+        Files.copy(keyStore(), directory.resolve(name + ".p12"));
         return generate(
-                directory, name, "signed", List.of("-signer", ALIAS, "-ext", "eku=serverAuth"));
+                directory, name, SIGNED_ALIAS, List.of("-signer", ALIAS, "-ext", "eku=serverAuth"));
+    }
+
+    /** Returns the TLS context of a server that presents this certificate. */
+    public SSLContext serverContext() throws IOException {
+        try {
+            KeyStore keys = KeyStore.getInstance(keyStore().toFile(), PASSWORD);
+            // The key store of a signed certificate also contains the authority's key.
+            if (keys.containsAlias(SIGNED_ALIAS)) keys.deleteEntry(ALIAS);
+            var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            managers.init(keys, PASSWORD);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(managers.getKeyManagers(), null, null);
+            return context;
+        } catch (GeneralSecurityException unreadable) {
+            throw new IOException("cannot read the key store " + keyStore(), unreadable);
+        }
+    }
+
+    private Path keyStore() {
+        return Path.of(certificate.toString().replaceFirst("crt$", "p12"));
     }
 
     private static Certificate generate(
