@@ -96,6 +96,14 @@ s3:
   # Name of a Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. If empty, the pods need an IAM role.
   existingSecret: ""
 
+endpointCa:
+  # Name of an existing ConfigMap with additional CA certificates for the S3 server and the embeddings endpoint.
+  existingConfigMap: ""
+  # Name of an existing Secret to use instead of a ConfigMap.
+  existingSecret: ""
+  # Name of the entry that contains the PEM certificates.
+  entry: "ca.crt"
+
 shard:
   image:
     # Image repository for shard nodes. To build the image, see docker/README.md.

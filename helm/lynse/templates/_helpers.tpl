@@ -67,7 +67,18 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{- /* The separate CA bundle as YAML with the keys kind, name and key. Empty if there is none. */ -}}
 {{- define "lynse.caBundle" -}}
-{{- $bundle := (.Values.tls).caBundle | default dict -}}
+{{- include "lynse.caReference" ((.Values.tls).caBundle | default dict) -}}
+{{- end -}}
+
+{{- /* Like lynse.caBundle, for the S3 server and the embeddings endpoint. */ -}}
+{{- define "lynse.endpointCa" -}}
+{{- $ca := .Values.endpointCa | default dict -}}
+{{- if and $ca.existingConfigMap $ca.existingSecret }}{{ fail "Set only one of endpointCa.existingConfigMap and endpointCa.existingSecret." }}{{ end -}}
+{{- include "lynse.caReference" $ca -}}
+{{- end -}}
+
+{{- define "lynse.caReference" -}}
+{{- $bundle := . -}}
 {{- with or $bundle.existingConfigMap $bundle.existingSecret -}}
 {{- dict "kind" (ternary "secret" "configMap" (empty $bundle.existingConfigMap)) "name" . "key" ($bundle.entry | default "ca.crt") | toYaml -}}
 {{- end -}}
@@ -102,6 +113,12 @@ Volumes and mounts for the certificate, the keys file and snapshots. Arguments: 
 The mounts must not use subPath, because the kubelet does not update such a mount when its Secret changes.
 */ -}}
 {{- define "lynse.optionalVolumes" -}}
+{{- with include "lynse.endpointCa" .root }}
+- name: endpoint-ca
+  projected:
+    sources:
+      {{- include "lynse.caBundleSource" (fromYaml .) | nindent 6 }}
+{{- end }}
 {{- with include "lynse.tlsSecret" .root }}
 - name: tls
   {{- if include "lynse.caBundle" $.root }}
@@ -137,6 +154,11 @@ The mounts must not use subPath, because the kubelet does not update such a moun
 {{- end -}}
 
 {{- define "lynse.optionalMounts" -}}
+{{- if and (not .hook) (include "lynse.endpointCa" .root) }}
+- name: endpoint-ca
+  mountPath: /etc/lynse-endpoint-ca
+  readOnly: true
+{{- end }}
 {{- if include "lynse.tlsSecret" .root }}
 - name: tls
   mountPath: /etc/lynse-tls
@@ -309,6 +331,12 @@ number.
 - name: JDK_JAVA_OPTIONS
   value: {{ printf "%s -XX:MaxDirectMemorySize=%s %s" $heap .service.directMemory .service.javaOptions | trim | quote }}
 {{- include "lynse.s3" .root }}
+{{- if include "lynse.endpointCa" .root }}
+- name: LYNSE_STORAGE_S3_CA_BUNDLE
+  value: /etc/lynse-endpoint-ca/ca.crt
+- name: LYNSE_EMBEDDINGS_CA_BUNDLE
+  value: /etc/lynse-endpoint-ca/ca.crt
+{{- end }}
 {{- include "lynse.tls" .root }}
 {{- end -}}
 
@@ -547,7 +575,7 @@ containers:
     image: {{ include "lynse.image" (dict "root" .root "image" $image) }}
     imagePullPolicy: {{ $image.pullPolicy }}
     securityContext: {{- toYaml .root.Values.containerSecurityContext | nindent 6 }}
-    {{- with include "lynse.optionalMounts" (dict "root" .root) }}
+    {{- with include "lynse.optionalMounts" (dict "root" .root "hook" true) }}
     volumeMounts: {{- trim . | nindent 6 }}
     {{- end }}
     env:

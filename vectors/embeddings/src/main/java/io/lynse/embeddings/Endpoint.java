@@ -4,6 +4,7 @@ import io.lynse.config.settings.EmbeddingSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.net.CaBundle;
 import io.lynse.net.ExponentialBackoff;
 import io.lynse.net.HttpClients;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -28,6 +29,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Calls the embeddings endpoint, with bounded concurrency and retries.
@@ -58,8 +61,7 @@ final class Endpoint implements AutoCloseable {
     private final MeterRegistry registry;
     private final URI uri;
     private final Semaphore permits;
-    private final HttpClient client =
-            HttpClients.builder().connectTimeout(Duration.ofSeconds(10)).build();
+    private final HttpClient client;
 
     Endpoint(EmbeddingSettings settings, MeterRegistry registry) {
         this.settings = settings;
@@ -71,6 +73,12 @@ final class Endpoint implements AutoCloseable {
                                 .replaceFirst("^(\\w+://[^/?]+)/?$", "$1/v1")
                                 .replaceFirst("/v1/?$", "/v1/embeddings"));
         this.permits = new Semaphore(settings.maxConcurrent(), true);
+        HttpClient.Builder builder = HttpClients.builder().connectTimeout(Duration.ofSeconds(10));
+        if ("https".equalsIgnoreCase(uri.getScheme())) {
+            CaBundle.configured("embeddings.ca_bundle", settings.caBundle(), System.getenv())
+                    .ifPresent(bundle -> builder.sslContext(bundle.context()));
+        }
+        this.client = builder.build();
     }
 
     /** Returns the unit vectors of one batch. */
@@ -118,20 +126,24 @@ final class Endpoint implements AutoCloseable {
                                         Instant.now()));
             } catch (ExecutionException failed) {
                 failedAttempts++;
-                String type =
-                        Objects.requireNonNullElse(failed.getCause(), failed)
-                                .getClass()
-                                .getSimpleName();
-                failure =
-                        failure(
-                                "is unreachable, or its response is incomplete or too large ("
-                                        + type
-                                        + "). Check LYNSE_EMBEDDINGS_URL.");
+                failure = connectionFailure(Objects.requireNonNullElse(failed.getCause(), failed));
             }
             if (failedAttempts == ATTEMPTS_MAX
                     || backoff.toMillis() >= deadline.remainingMillis()
                     || !pause(backoff, deadline)) throw failure;
         }
+    }
+
+    private static LynseException connectionFailure(Throwable cause) {
+        if (cause instanceof SSLHandshakeException) {
+            return failure(
+                    "failed the TLS handshake. Check LYNSE_EMBEDDINGS_URL. For a private CA, set"
+                            + " LYNSE_EMBEDDINGS_CA_BUNDLE to its PEM file.");
+        }
+        return failure(
+                "is unreachable, or its response is incomplete or too large ("
+                        + cause.getClass().getSimpleName()
+                        + "). Check LYNSE_EMBEDDINGS_URL.");
     }
 
     /** Returns false as soon as the request is cancelled. */

@@ -40,6 +40,13 @@ public record EmbeddingSettings(
                         secret = true,
                         help = "Bearer token for the endpoint.")
                 @Nullable String apiKey,
+        @Env("LYNSE_EMBEDDINGS_CA_BUNDLE")
+                @Setting(
+                        section = "embeddings",
+                        label = "FILE",
+                        defaultText = "`AWS_CA_BUNDLE`",
+                        help = "PEM file with additional CA certificates for the endpoint.")
+                @Nullable String caBundle,
         @Env("LYNSE_EMBEDDINGS_QUERY_PREFIX")
                 @Setting(
                         section = "embeddings",
@@ -85,6 +92,7 @@ public record EmbeddingSettings(
                 url,
                 model,
                 apiKey,
+                caBundle,
                 queryPrefix,
                 documentPrefix,
                 batchSize,

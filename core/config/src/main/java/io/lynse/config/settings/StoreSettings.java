@@ -58,6 +58,13 @@ public record StoreSettings(
                                         + " MinIO requires.")
                 @DefaultValue("false")
                 boolean forcePathStyle,
+        @Env("LYNSE_STORAGE_S3_CA_BUNDLE")
+                @Setting(
+                        section = "storage",
+                        label = "FILE",
+                        defaultText = "`AWS_CA_BUNDLE`",
+                        help = "PEM file with additional CA certificates for the S3 server.")
+                @Nullable String caBundle,
         @Env("LYNSE_STORAGE_OBJECT_STORE_DIR")
                 @Setting(
                         section = "storage",
@@ -103,7 +110,11 @@ public record StoreSettings(
             throw new IllegalArgumentException(
                     "storage.s3_bucket and storage.object_store_dir are both set; remove one");
         }
-        return Optional.of(new S3Bucket(bucket, region, prefix, endpointUrl(), forcePathStyle));
+        var location =
+                new S3Bucket(bucket, region, prefix, endpointUrl(), forcePathStyle, caBundle);
+        // An unusable CA file is reported like any other invalid setting.
+        location.readCaBundle();
+        return Optional.of(location);
     }
 
     private @Nullable URI endpointUrl() {

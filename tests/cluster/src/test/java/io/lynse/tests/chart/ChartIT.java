@@ -86,6 +86,8 @@ class ChartIT {
                     "LYNSE_SHARD_API_KEY",
                     "LYNSE_COORDINATOR_URI",
                     "LYNSE_COORDINATOR_ID",
+                    "LYNSE_EMBEDDINGS_CA_BUNDLE",
+                    "LYNSE_STORAGE_S3_CA_BUNDLE",
                     "LYNSE_STORAGE_S3_BUCKET",
                     "LYNSE_STORAGE_S3_REGION",
                     "LYNSE_STORAGE_S3_PREFIX",

@@ -202,8 +202,38 @@ class SecurityChartIT {
     /** With {@code --reuse-values}, values that the installed chart did not have get no default. */
     @Test
     void optionalValuesMayBeAbsent() throws IOException {
-        assertThat(helm().render(DEFAULTS, "--set", "tls=null,auth.keysFile=null,snapshots=null"))
+        assertThat(
+                        helm().render(
+                                        DEFAULTS,
+                                        "--set",
+                                        "tls=null,auth.keysFile=null,snapshots=null,endpointCa=null"))
                 .isEqualTo(helm().render(DEFAULTS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shards, existingConfigMap, configMap", "equal-nodes, existingSecret, secret"})
+    void everyServiceMountsTheEndpointCa(String layout, String value, String kind)
+            throws IOException {
+        Manifests chart =
+                helm().render(
+                                DEFAULTS,
+                                "--set",
+                                "layout=" + layout + ",endpointCa." + value + "=trust");
+        assertThat(chart.workloads()).isNotEmpty();
+        for (JsonNode workload : chart.workloads()) {
+            JsonNode pod = workload.at("/spec/template/spec");
+            JsonNode source =
+                    find(pod.at("/volumes"), "name", "endpoint-ca")
+                            .at("/projected/sources/0/" + kind);
+            JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "name", "endpoint-ca");
+            String file =
+                    mount.at("/mountPath").asText() + "/" + source.at("/items/0/path").asText();
+            assertThat(source.at("/name").asText()).isEqualTo("trust");
+            assertThat(ChartIT.variables(pod.at("/containers/0")))
+                    .containsEntry("LYNSE_STORAGE_S3_CA_BUNDLE", file)
+                    .containsEntry("LYNSE_EMBEDDINGS_CA_BUNDLE", file);
+        }
+        assertThat(chart.ofKind("Pod")).noneMatch(hook -> hook.toString().contains("endpoint-ca"));
     }
 
     /** Returns SECRET/ENTRY for the file that an environment variable names. */

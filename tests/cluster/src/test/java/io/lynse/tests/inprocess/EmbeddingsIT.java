@@ -20,6 +20,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.MockEmbeddings;
 import io.lynse.testkit.http.MockEmbeddings.Response;
+import io.lynse.testkit.process.Certificate;
 import io.lynse.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
@@ -75,8 +76,9 @@ class EmbeddingsIT {
     private final String uncachedRows = ROWS.replace("'}", " " + name + "'}");
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        endpoint = new MockEmbeddings();
+    static void start(@TempDir Path directory, @TempDir Path certificates) throws IOException {
+        Certificate authority = Certificate.authority(certificates, "ca");
+        endpoint = new MockEmbeddings(authority.sign("embeddings").serverContext());
         List<Integer> ports = FreePorts.find(2);
         server =
                 Server.node(
@@ -86,6 +88,8 @@ class EmbeddingsIT {
                         Map.of(
                                 "lynse.embeddings.url",
                                 endpoint.url(),
+                                "lynse.embeddings.ca-bundle",
+                                authority.certificate().toString(),
                                 "lynse.embeddings.model",
                                 MockEmbeddings.MODEL,
                                 "lynse.embeddings.api-key",

@@ -2,6 +2,10 @@ package io.lynse.testkit.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+
+import org.jspecify.annotations.Nullable;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,6 +25,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+
+import javax.net.ssl.SSLContext;
 
 /** An OpenAI-compatible embeddings endpoint on loopback. Texts that share words are similar. */
 public final class MockEmbeddings implements AutoCloseable {
@@ -49,10 +55,16 @@ public final class MockEmbeddings implements AutoCloseable {
     private volatile Function<Request, Response> handler = MockEmbeddings::embed;
 
     public MockEmbeddings() {
+        this(null);
+    }
+
+    /** Serves HTTPS if there is a TLS context. */
+    public MockEmbeddings(@Nullable SSLContext tls) {
+        var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
         try {
-            server =
-                    HttpServer.create(
-                            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+            server = tls == null ? HttpServer.create(address, 0) : HttpsServer.create(address, 0);
+            if (server instanceof HttpsServer https)
+                https.setHttpsConfigurator(new HttpsConfigurator(tls));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -62,7 +74,8 @@ public final class MockEmbeddings implements AutoCloseable {
     }
 
     public String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort() + "/v1/embeddings";
+        String scheme = server instanceof HttpsServer ? "https" : "http";
+        return scheme + "://127.0.0.1:" + server.getAddress().getPort() + "/v1/embeddings";
     }
 
     /** Returns the variables that make a server use this endpoint. */
