@@ -20,6 +20,8 @@ public enum ReasonCode {
     CERTIFICATE_REJECTED,
     /** A shard does not support the protocol version of a log query. */
     UNSUPPORTED_QUERY_PROTOCOL,
+    /** The object store throttles or fails the reads of a log query. A retry can succeed. */
+    STORE_UNAVAILABLE,
     /** A deletion stopped midway. A retry can delete other data, so it must not be automatic. */
     INCOMPLETE_DELETION
 }

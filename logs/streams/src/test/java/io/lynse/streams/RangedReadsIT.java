@@ -3,6 +3,8 @@ package io.lynse.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.source.ChunkReader;
@@ -27,7 +29,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Counts the requests and the bytes of queries over remote blocks. Each block is one segment. */
@@ -369,5 +373,19 @@ class RangedReadsIT {
             resume.complete(true);
         }
         assertThat(stream.run(COUNT)).isEqualTo(localCount);
+    }
+
+    @Test
+    void resultsAreExactIfEachRequestIsThrottledOnce() {
+        Set<ObservedStore.ObservedGet> seen = ConcurrentHashMap.newKeySet();
+        stream.store.beforeGet =
+                get -> {
+                    if (seen.add(get))
+                        throw new ObjectStoreException(StoreFailure.UNAVAILABLE, "SlowDown", null);
+                };
+
+        assertFinds(CHUNK);
+        assertThat(stream.run(COUNT)).isEqualTo(localCount);
+        assertThat(stream.queryMemoryBytes()).isZero();
     }
 }

@@ -11,6 +11,7 @@ import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -189,8 +190,15 @@ final class GroupReads {
                     context.allowsPartial()
                             && attempts.isRoundComplete(group)
                             && group.activeMembers().stream().allMatch(this::isUnresponsive);
+            // A failover does not repair the object store, and the query has its own retries.
+            boolean storeFails =
+                    failure.code() == ReasonCode.STORE_UNAVAILABLE
+                            && attempts.isRoundComplete(group);
             boolean giveUp =
-                    skippable || retryDeadline.passed() || Thread.currentThread().isInterrupted();
+                    skippable
+                            || storeFails
+                            || retryDeadline.passed()
+                            || Thread.currentThread().isInterrupted();
             if (giveUp || !attempts.isRetryable(group, failure)) {
                 throw new LynseException(toClientError(id, failure));
             }

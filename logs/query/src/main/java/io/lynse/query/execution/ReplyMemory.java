@@ -58,6 +58,10 @@ final class ReplyMemory implements AutoCloseable {
         notifyAll();
     }
 
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
     /** Releases all responses, and refuses those that arrive later. */
     @Override
     public synchronized void close() {

@@ -47,7 +47,7 @@ final class SegmentSummaries {
             while (started.size() < PARALLEL_READS && unstarted.hasNext())
                 started.add(unstarted.next().summary());
             List<StreamChunk> covered = Objects.requireNonNull(bySegment.get(segment));
-            ScanWait.await(started.remove())
+            ScanWait.await(started.remove(), segment::summary)
                     .ifPresentOrElse(
                             summary -> consumer.accept(covered.getFirst().stream(), summary),
                             () -> unread.addAll(covered));

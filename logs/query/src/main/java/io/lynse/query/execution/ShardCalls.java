@@ -9,6 +9,7 @@ import io.lynse.query.api.QueryOutcome.SkippedBlock;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.StoreRetry;
 import io.lynse.query.codec.ValueInput;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ import java.util.stream.Collectors;
 final class ShardCalls {
     /** A wait for a shard notices the end of its query within this time. */
     static final long CHECK_INTERVAL_MILLIS = 50;
+
+    /** Retries end this long before the deadline, so that the error is that of the store. */
+    private static final long RETRY_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final List<QueryShard> shards;
     private final boolean allowPartial;
@@ -120,7 +124,29 @@ final class ShardCalls {
         return open(new Reply(shard, reply.response, new LynseException(gone)));
     }
 
+    /** Repeats the request while the object store fails. */
     private Reply send(QueryShard shard, byte[] request, ReplyMemory memory) {
+        Reply reply = sendOnce(shard, request, memory, deadline);
+        if (!StoreRetry.isRetryable(reply.failure)) return reply;
+        long remaining = deadline.remainingNanos();
+        // A partial query needs time to finish without this shard.
+        long margin = allowPartial ? remaining / 2 : Math.min(remaining / 4, RETRY_MARGIN_NANOS);
+        Deadline end = deadline.atMost(Duration.ofNanos(remaining - margin));
+        var retry = new StoreRetry(end);
+        while (StoreRetry.isRetryable(reply.failure) && retry.backOff() && !memory.isClosed()) {
+            Reply next = sendOnce(shard, request, memory, end);
+            boolean hasFailed =
+                    next.failure instanceof LynseException
+                            || ShardResponse.isFailure(next.response);
+            // The deadline of a remote shard can pass slightly earlier than this one.
+            if (hasFailed && end.remainingMillis() < CHECK_INTERVAL_MILLIS) break;
+            reply = next;
+        }
+        return reply;
+    }
+
+    private static Reply sendOnce(
+            QueryShard shard, byte[] request, ReplyMemory memory, Deadline deadline) {
         try {
             return new Reply(
                     shard,
@@ -156,6 +182,8 @@ final class ShardCalls {
         if (reply.failure instanceof Error error) throw error;
         if (!(reply.failure instanceof LynseException cause))
             throw (RuntimeException) reply.failure;
+        if (deadline.control().isCancelled() && StoreRetry.isRetryable(cause))
+            budget.checkDeadline();
         QueryException failure = translate(reply.shard, cause);
         if (!allowPartial || failure.code() != QueryException.Code.SHARDS_UNAVAILABLE)
             throw failure;

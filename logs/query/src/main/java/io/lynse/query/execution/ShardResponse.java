@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  * follow. If the shard has skipped lost blocks, the byte 2 and their list precede the response.
  */
 final class ShardResponse {
+    private static final int FAILURE = 1;
     private static final int PARTIAL = 2;
 
     private ShardResponse() {}
@@ -42,6 +43,10 @@ final class ShardResponse {
             out.writeLong(block.maxTimeNanos()).writeString(block.object());
         }
         return out.append(response).take();
+    }
+
+    static boolean isFailure(byte[] response) {
+        return response.length > 0 && response[0] == FAILURE;
     }
 
     static boolean isPartial(byte[] response) {

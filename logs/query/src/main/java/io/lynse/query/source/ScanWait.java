@@ -3,12 +3,14 @@ package io.lynse.query.source;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.StoreRetry;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Lets an {@link EventSource} wait for slow I/O, such as a download, on a thread of a query. The
@@ -18,6 +20,11 @@ public final class ScanWait {
     private static final long CHECK_INTERVAL_MILLIS = 50;
 
     private ScanWait() {}
+
+    /** Waits for a read from the object store, and starts it again after a transient failure. */
+    public static <T> T await(Future<T> started, Supplier<Future<T>> restart) {
+        return StoreRetry.read(() -> await(started), () -> await(restart.get()));
+    }
 
     /** Returns the result of I/O that runs on another thread, or throws its failure. */
     public static <T> T await(Future<T> io) {

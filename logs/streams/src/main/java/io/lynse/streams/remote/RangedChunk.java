@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A remote chunk whose frames come from the local index, from cached ranges, or from the store. A
@@ -52,14 +53,20 @@ final class RangedChunk implements ChunkBytes {
 
     /** Reads one frame, or one page of a filter. */
     private void read(ByteRange wanted, byte[] into) throws IOException {
+        Optional<ChunkBytes> source = reader.retrying(() -> readOrLocate(wanted, into));
+        if (source.isPresent()) source.get().input().read(wanted.offset(), into, wanted.bytes());
+    }
+
+    /** Reads from the index or the ranges, or else returns the bytes that contain the range. */
+    private Optional<ChunkBytes> readOrLocate(ByteRange wanted, byte[] into) {
         boolean isDirectory = wanted.equals(reader.index.directory(chunk));
         int part = isDirectory ? -1 : layout().indexOf(wanted);
         if ((isDirectory || (part >= 0 && layout().parts().get(part).indexed()))
-                && readFromIndex(part, wanted, into)) return;
+                && readFromIndex(part, wanted, into)) return Optional.empty();
         ColumnName column = part < 0 ? null : layout().parts().get(part).column();
         // Also after a download, so that the next segment is planned with all columns.
         if (column != null && !partly) onColumnRead(column, wanted);
-        if (whole == null && readFromRanges(column, wanted, into)) return;
+        if (whole == null && readFromRanges(column, wanted, into)) return Optional.empty();
         ChunkBytes source = whole;
         if (source == null && partly && fetches <= PARTIAL_FETCHES_MAX) {
             source = reader.readUncached(wanted);
@@ -71,7 +78,7 @@ final class RangedChunk implements ChunkBytes {
                             : reader.download(chunk);
             whole = source;
         }
-        source.input().read(wanted.offset(), into, wanted.bytes());
+        return Optional.of(source);
     }
 
     /**

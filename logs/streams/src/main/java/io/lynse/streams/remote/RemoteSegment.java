@@ -139,7 +139,7 @@ public final class RemoteSegment implements SummarizedSegment {
             while (reads.size() < Math.min(segments.size(), next + PARALLEL_INDEX_READS))
                 reads.add(start.apply(segments.get(reads.size())));
             RemoteSegment segment = segments.get(next);
-            consumer.accept(segment, ScanWait.await(reads.get(next)));
+            consumer.accept(segment, ScanWait.await(reads.get(next), () -> start.apply(segment)));
         }
     }
 

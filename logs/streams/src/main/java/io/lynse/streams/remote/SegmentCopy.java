@@ -1,5 +1,6 @@
 package io.lynse.streams.remote;
 
+import io.lynse.error.LynseException;
 import io.lynse.query.source.ScanWait;
 import io.lynse.streams.remote.CacheSpace.CacheFile;
 import io.lynse.streams.segment.CorruptSegmentException;
@@ -71,7 +72,12 @@ final class SegmentCopy {
             }
             space.pin(download.file);
         }
-        return download.await();
+        try {
+            return download.await();
+        } catch (LynseException failure) {
+            downloaded.set(false); // a retry may download the segment
+            throw failure;
+        }
     }
 
     /** Deletes the copy as soon as no reader pins it, and prevents further downloads. */

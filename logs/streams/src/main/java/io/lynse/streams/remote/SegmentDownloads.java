@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.error.ReasonCode;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.streams.segment.ByteRange;
@@ -38,6 +39,7 @@ final class SegmentDownloads {
                     + " range";
 
     private final @Nullable ObjectStore store;
+    private final RequestLimit limit = new RequestLimit(System::nanoTime, Duration.ofSeconds(1));
     final LongAdder requests = new LongAdder();
     final LongAdder downloadedBytes = new LongAdder();
     final LongAdder failures = new LongAdder();
@@ -56,6 +58,10 @@ final class SegmentDownloads {
 
     /** Passes a range to the consumer in pieces. The caller verifies the checksums. */
     void copy(SegmentObject object, ByteRange range, Consumer<ByteBuffer> out) {
+        limit.run(() -> copyRange(object, range, out));
+    }
+
+    private void copyRange(SegmentObject object, ByteRange range, Consumer<ByteBuffer> out) {
         try (InputStream in =
                 countRequest(object).get(object.key(), range.offset(), range.bytes())) {
             transfer(object, in, range.bytes(), out);
@@ -84,7 +90,7 @@ final class SegmentDownloads {
      */
     void copy(SegmentObject object, Path file) {
         try (FileChannel out = FileChannel.open(file, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            copy(object, out);
+            limit.run(() -> copy(object, out));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -168,7 +174,16 @@ final class SegmentDownloads {
 
     private LynseException unavailable(String reason, @Nullable Exception cause) {
         failures.increment();
-        var error = new LynseError.Unavailable(reason, RETRY_AFTER);
+        boolean isTransient =
+                cause instanceof IOException
+                        || (cause instanceof ObjectStoreException failure
+                                && failure.failure()
+                                        == ObjectStoreException.StoreFailure.UNAVAILABLE);
+        var error =
+                new LynseError.Unavailable(
+                        reason,
+                        RETRY_AFTER,
+                        isTransient ? ReasonCode.STORE_UNAVAILABLE : ReasonCode.NONE);
         return cause == null ? new LynseException(error) : new LynseException(error, cause);
     }
 }

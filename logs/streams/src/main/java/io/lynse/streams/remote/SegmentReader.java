@@ -1,6 +1,7 @@
 package io.lynse.streams.remote;
 
 import io.lynse.query.budget.QueryWork;
+import io.lynse.query.budget.StoreRetry;
 import io.lynse.query.source.ScanWait;
 import io.lynse.query.source.SummarizedSegment;
 import io.lynse.streams.segment.ByteRange;
@@ -19,10 +20,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Decides how one query reads one remote segment. Thread-safe.
@@ -54,6 +57,10 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
 
     @Override
     public ChunkBytes locate(int chunk) {
+        return retrying(() -> locateOnce(chunk));
+    }
+
+    private ChunkBytes locateOnce(int chunk) {
         ChunkBytes copy = remote.copy.pinIfPresent();
         if (copy != null) return copy;
         IndexFile local = remote.localIndex.open(index);
@@ -62,6 +69,10 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
 
     @Override
     public ChunkBytes locatePartly(int chunk) {
+        return retrying(() -> locatePartlyOnce(chunk));
+    }
+
+    private ChunkBytes locatePartlyOnce(int chunk) {
         ChunkBytes copy = remote.copy.pinIfPresent();
         if (copy != null) return copy;
         return new RangedChunk(this, chunk, remote.localIndex.open(index), /* partly= */ true);
@@ -69,6 +80,11 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
 
     @Override
     public @Nullable ChunkBytes locateFilter(int chunk, Predicate<ChunkLayout> isSelective) {
+        return retrying(() -> Optional.ofNullable(locateFilterOnce(chunk, isSelective)))
+                .orElse(null);
+    }
+
+    private @Nullable ChunkBytes locateFilterOnce(int chunk, Predicate<ChunkLayout> isSelective) {
         ChunkBytes copy = remote.copy.pinIfPresent();
         if (copy != null) return copy;
         IndexFile local = remote.localIndex.open(index);
@@ -79,9 +95,22 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
         return local == null ? null : visit(chunk, local);
     }
 
+    /**
+     * Runs a read with retries. If it still fails, the queued requests of the query are dropped.
+     */
+    <T> T retrying(Supplier<T> read) {
+        try {
+            return StoreRetry.read(read);
+        } catch (RuntimeException queryEnded) {
+            abandoned = true;
+            throw queryEnded;
+        }
+    }
+
     /** Starts to fetch the layout of the first chunk that any thread of the query probes. */
     private synchronized CompletableFuture<ChunkLayout> sampleLayout(int chunk) {
-        if (sample == null) sample = cache.start(() -> fetchLayout(chunk));
+        if (sample == null || sample.isCompletedExceptionally())
+            sample = cache.start(() -> fetchLayout(chunk));
         return sample;
     }
 
@@ -158,12 +187,7 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
 
     /** Reads and verifies a frame or a page. Returns false if no intact copy is cached. */
     boolean readCached(ByteRange wanted, byte[] into) {
-        try {
-            if (!remote.ranges.read(wanted, into)) return false;
-        } catch (RuntimeException queryEnded) {
-            abandoned = true;
-            throw queryEnded;
-        }
+        if (!remote.ranges.read(wanted, into)) return false;
         if (ChunkLayout.endsWithChecksum(into, 0, wanted.bytes())) return true;
         remote.ranges.clear();
         return false;

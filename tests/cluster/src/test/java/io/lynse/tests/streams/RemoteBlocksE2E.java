@@ -51,6 +51,7 @@ class RemoteBlocksE2E {
                                         "--storage-flush-threshold=1kb",
                                         "--storage-upload-interval=1s",
                                         "--storage-cache-max-bytes=0",
+                                        "--request-timeout-secs=20",
                                         "--storage-segment-cache-size=" + CACHE_BYTES)
                                 .withVariables(minio.environment())) {
             var events = new NumberedEvents(node.start().awaitReady().api(), "app");
