@@ -57,7 +57,7 @@ public final class BlockRewrite {
                     == file.events()) continue;
             StoredSegment segment = rewrite(input);
             try {
-                String key = keyOf.apply(segment.listed().id());
+                String key = BlockUpload.key(keyOf, segment);
                 BlockUpload.put(directory, store, key, segment);
                 objects.add(new SegmentObject(key, segment.description()));
             } finally {

@@ -1,5 +1,6 @@
 package io.lynse.streams;
 
+import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.streams.block.EventBlock;
@@ -7,6 +8,7 @@ import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentObject;
+import io.lynse.streams.segment.TimeGaps;
 import io.lynse.wire.v1.RecordRemoteBlock;
 
 import org.jspecify.annotations.Nullable;
@@ -54,11 +56,11 @@ public final class BlockUpload {
                 block.segments().stream().filter(StoredSegment::retain).toList();
         try {
             if (retained.size() < block.segments().size()) return null;
-            stored.retainAll(
-                    retained.stream().map(each -> keyOf.apply(each.listed().id())).toList());
+            List<String> keys = retained.stream().map(each -> key(keyOf, each)).toList();
+            stored.retainAll(keys);
             var objects = new ArrayList<SegmentObject>();
             for (StoredSegment segment : retained) {
-                String key = keyOf.apply(segment.listed().id());
+                String key = keys.get(objects.size());
                 if (!stored.contains(key)) put(directory, store, key, segment);
                 stored.add(key);
                 objects.add(new SegmentObject(key, segment.description()));
@@ -69,6 +71,15 @@ public final class BlockUpload {
             return null; // the replica reports the segment, and is rebuilt
         } finally {
             retained.forEach(StoredSegment::release);
+        }
+    }
+
+    static String key(LongFunction<String> keyOf, StoredSegment segment) {
+        String key = keyOf.apply(segment.listed().id());
+        try {
+            return TimeGaps.addTo(key, segment.file().chunks());
+        } catch (LynseException unreadable) {
+            return key; // the verification before the upload reports the cause
         }
     }
 

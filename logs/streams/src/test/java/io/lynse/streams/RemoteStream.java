@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** A replica with the stream {@code main}, whose blocks move to an observed directory store. */
 final class RemoteStream implements AutoCloseable {
@@ -63,12 +64,16 @@ final class RemoteStream implements AutoCloseable {
 
     /** Seals a block with one segment. The time of an event is its number in seconds. */
     void appendBlock(long arrivalMillis, List<String> lines) {
+        appendBlock(arrivalMillis, lines, () -> nextSecond++ * 1_000_000_000);
+    }
+
+    void appendBlock(long arrivalMillis, List<String> lines, LongSupplier nextTimeNanos) {
         var writer = new EventBatchWriter();
         var parser = new LineParser(0);
         for (String line : lines) {
             LogEvent event = new LogEvent().reset(line);
             parser.parse(event);
-            writer.add(event.setTime(nextSecond++ * 1_000_000_000));
+            writer.add(event.setTime(nextTimeNanos.getAsLong()));
         }
         node.submit(
                 TestStreams.entry(arrivalMillis, 1)

@@ -217,7 +217,9 @@ public final class StreamSnapshot implements EventSnapshot {
         for (EventBlock block : blocksByStream.getOrDefault(stream, List.of())) {
             deleted.addAll(block.deleted());
             for (RemoteSegment segment : block.remote()) {
-                if (inRange.test(segment.object().description())) remote.add(segment);
+                if (segment.object().description().lastSequence() > afterSequence
+                        && segment.object().overlaps(minTimeNanos, maxTimeNanos))
+                    remote.add(segment);
             }
             for (StoredSegment segment : block.segments()) {
                 if (!inRange.test(segment.description())) continue;
