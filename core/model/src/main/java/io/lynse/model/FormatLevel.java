@@ -46,8 +46,11 @@ public final class FormatLevel {
     /** Also hidden collections, which a snapshot fills before they replace a collection. */
     public static final int ATOMIC_LOADS = 10;
 
+    /** Also packs in the object store. The metadata never records this level. */
+    public static final int PACKS = 11;
+
     /** The level of this build. */
-    public static final int LATEST = ATOMIC_LOADS;
+    public static final int LATEST = PACKS;
 
     private FormatLevel() {}
 }

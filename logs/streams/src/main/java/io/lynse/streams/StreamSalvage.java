@@ -45,6 +45,11 @@ public final class StreamSalvage {
         return path.startsWith(DIRECTORY) && path.endsWith(".seg");
     }
 
+    /** Returns whether a snapshot's file belongs to the log streams. */
+    public static boolean isStreamFile(String path) {
+        return path.startsWith(DIRECTORY);
+    }
+
     /**
      * Rewrites the stream manifest, and returns a description of each removed segment. Call it
      * once.

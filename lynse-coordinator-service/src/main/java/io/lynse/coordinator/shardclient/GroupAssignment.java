@@ -18,9 +18,19 @@ import java.util.List;
  *     coordinator
  * @param owners addresses of the metadata owners, to which a primary proposes changes of its
  *     in-sync set
+ * @param packsSupported whether every process is known to support packs in the object store
  */
 public record GroupAssignment(
-        ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
+        ClusterImage image,
+        ShardGroupImage group,
+        String coordinatorUri,
+        List<String> owners,
+        boolean packsSupported) {
+
+    public GroupAssignment(
+            ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
+        this(image, group, coordinatorUri, owners, false);
+    }
 
     public GroupAssignment {
         owners = List.copyOf(owners);
@@ -29,6 +39,7 @@ public record GroupAssignment(
     ProbeRequest probeRequest(NodeAddress member) {
         return ProbeRequest.newBuilder()
                 .setView(message())
+                .setPacksSupported(packsSupported)
                 .setUri(member.uri())
                 .setLeaseEpoch(image.lease().epoch().value())
                 .build();

@@ -644,6 +644,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         // it. Ignore the lease of another cluster that once had a node at this address.
         if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
             leases.observe(lease);
+            if (request.getPacksSupported()) membership.confirmPackSupport();
         }
         return view;
     }

@@ -40,6 +40,7 @@ public final class NodeMembership {
     private final MembershipFile file;
     private volatile RuntimeState state;
     private volatile boolean joining;
+    private volatile boolean clusterSupportsPacks;
     private volatile Supplier<Optional<String>> restoreProgress = Optional::empty;
 
     private NodeMembership(MembershipFile file, RuntimeState started) {
@@ -122,6 +123,15 @@ public final class NodeMembership {
      */
     public void rejectRequestsDuring(Supplier<Optional<String>> progress) {
         restoreProgress = progress;
+    }
+
+    /** Records that a coordinator has found {@link io.lynse.model.FormatLevel#PACKS} everywhere. */
+    public void confirmPackSupport() {
+        clusterSupportsPacks = true;
+    }
+
+    public boolean clusterSupportsPacks() {
+        return clusterSupportsPacks;
     }
 
     /** Returns whether a standalone restore is incomplete. */

@@ -11,6 +11,7 @@ import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+import io.lynse.objectstore.store.ParallelTransfers;
 import io.lynse.shard.snapshot.StoredSnapshots;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.snapshot.CheckpointManifest;
@@ -25,10 +26,16 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Fetches the checkpoint of a manifest from the object store. The files pass through the {@link
@@ -40,7 +47,7 @@ import java.util.function.BooleanSupplier;
  * the fix.
  */
 public final class ManifestInstaller implements StoredSnapshots {
-    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 18;
 
     /**
      * Unless a loss is accepted, a restore downloads at most this much of the blocks to verify
@@ -85,30 +92,42 @@ public final class ManifestInstaller implements StoredSnapshots {
             SnapshotReceiver receiver,
             BooleanSupplier cancelled) {
         boolean lossAccepted = lossReportKey != null;
-        var lost = new LinkedHashMap<String, LostObject>();
+        Map<String, LostObject> lost = new ConcurrentSkipListMap<>();
+        Set<ManifestFile> corruptFiles = ConcurrentHashMap.newKeySet();
         LostObjects.find(store, manifest).forEach(each -> lost.put(each.key(), each));
         requireTolerable(manifest, lost, lossAccepted);
+        Consumer<ManifestFile> onCorrupt =
+                file -> {
+                    if (!lossAccepted || !file.isPacked())
+                        throw corrupt(file.key(), "checksum mismatch");
+                    corruptFiles.add(file);
+                };
         int known;
         // A file that turns out to be corrupt changes the set of files to stage.
         do {
-            known = lost.size();
-            List<ManifestFile> files = new ManifestSalvage(manifest, lost.keySet()).files();
+            known = lost.size() + corruptFiles.size();
+            List<ManifestFile> files =
+                    new ManifestSalvage(manifest, lost.keySet(), corruptFiles).files();
             receiver.begin(checkpoint(manifest, files));
-            var chunk = new byte[CHUNK_BYTES];
-            for (MissingRange range : receiver.missing()) {
-                ManifestFile file = files.get(range.file());
-                if (isLost(file.key(), lost, () -> fetch(file, range, receiver, chunk, cancelled)))
-                    requireTolerable(manifest, lost, lossAccepted);
-                if (cancelled.getAsBoolean()) return null;
-            }
-        } while (lost.size() > known);
+            ParallelTransfers.forEach(
+                    byObject(files, receiver.missing()),
+                    parts -> {
+                        if (isLost(
+                                parts.getFirst().file().key(),
+                                lost,
+                                () -> fetch(parts, receiver, onCorrupt, cancelled)))
+                            requireTolerable(manifest, lost, lossAccepted);
+                    });
+            if (cancelled.getAsBoolean()) return null;
+        } while (lost.size() + corruptFiles.size() > known);
         verifyBlocks(manifest, lost, lossAccepted, cancelled);
         if (cancelled.getAsBoolean()) return null;
-        if (lossReportKey != null && !lost.isEmpty()) {
+        if (lossReportKey != null && !(lost.isEmpty() && corruptFiles.isEmpty())) {
             LossReports.record(
                     store,
                     lossReportKey,
-                    new ManifestSalvage(manifest, lost.keySet()).apply(receiver.salvage()));
+                    new ManifestSalvage(manifest, lost.keySet(), corruptFiles)
+                            .apply(receiver.salvage()));
         }
         try {
             return receiver.verify(cancelled);
@@ -155,14 +174,20 @@ public final class ManifestInstaller implements StoredSnapshots {
             BooleanSupplier cancelled) {
         var reader = new BucketReader(store);
         long budget = lossAccepted ? Long.MAX_VALUE : VERIFIED_BLOCK_BYTES_MAX;
+        var segments = new ArrayList<ManifestSegment>();
         for (StoredManifest.ManifestBlock block : manifest.blocks()) {
             for (ManifestSegment segment : block.segments()) {
                 budget -= segment.bytes();
-                if (budget < 0 || cancelled.getAsBoolean()) return;
-                if (isLost(segment.key(), lost, () -> reader.verify(segment.object())))
-                    requireTolerable(manifest, lost, lossAccepted);
+                if (budget >= 0) segments.add(segment);
             }
         }
+        ParallelTransfers.forEach(
+                segments,
+                segment -> {
+                    if (!cancelled.getAsBoolean()
+                            && isLost(segment.key(), lost, () -> reader.verify(segment.object())))
+                        requireTolerable(manifest, lost, lossAccepted);
+                });
     }
 
     private CheckpointManifest checkpoint(StoredManifest manifest, List<ManifestFile> files) {
@@ -184,24 +209,57 @@ public final class ManifestInstaller implements StoredSnapshots {
         }
     }
 
+    /** The missing end of a file, with its position in the file's object. */
+    private record MissingPart(ManifestFile file, MissingRange range) {
+        long start() {
+            return file.offset() + range.from();
+        }
+
+        long end() {
+            return start() + range.bytes();
+        }
+    }
+
+    /** Returns the parts of each object in ascending order. */
+    private static List<List<MissingPart>> byObject(
+            List<ManifestFile> files, List<MissingRange> missing) {
+        return List.copyOf(
+                missing.stream()
+                        .map(range -> new MissingPart(files.get(range.file()), range))
+                        .sorted(Comparator.comparingLong(MissingPart::start))
+                        .collect(Collectors.groupingBy(part -> part.file().key()))
+                        .values());
+    }
+
+    /** Fetches the parts of one object with a single GET, and discards the bytes between them. */
     private void fetch(
-            ManifestFile file,
-            MissingRange range,
+            List<MissingPart> parts,
             SnapshotReceiver receiver,
-            byte[] chunk,
+            Consumer<ManifestFile> onCorrupt,
             BooleanSupplier cancelled) {
-        long end = file.file().bytes();
-        try (InputStream in = store.get(file.key(), range.from())) {
-            for (long offset = range.from(); offset < end; ) {
-                if (cancelled.getAsBoolean()) return;
-                int length = in.readNBytes(chunk, 0, (int) Math.min(chunk.length, end - offset));
-                if (length == 0)
-                    throw corrupt(file.key(), "it has " + offset + " bytes instead of " + end);
-                if (receiver.append(range.file(), offset, ByteBuffer.wrap(chunk, 0, length))
-                        == AppendResult.CORRUPT) {
-                    throw corrupt(file.key(), "checksum mismatch");
+        if (cancelled.getAsBoolean()) return;
+        ManifestFile file = parts.getFirst().file();
+        long position = parts.getFirst().start();
+        var chunk = new byte[Math.clamp(file.objectBytes(), 1, CHUNK_BYTES)];
+        try (InputStream in = store.get(file.key(), position)) {
+            for (MissingPart part : parts) {
+                while (position < part.end()) {
+                    if (cancelled.getAsBoolean()) return;
+                    boolean gap = position < part.start();
+                    long wanted = (gap ? part.start() : part.end()) - position;
+                    int length = in.readNBytes(chunk, 0, (int) Math.min(chunk.length, wanted));
+                    if (length == 0)
+                        throw corrupt(
+                                file.key(),
+                                "it has " + position + " bytes instead of " + file.objectBytes());
+                    if (!gap
+                            && receiver.append(
+                                            part.range().file(),
+                                            position - part.file().offset(),
+                                            ByteBuffer.wrap(chunk, 0, length))
+                                    == AppendResult.CORRUPT) onCorrupt.accept(part.file());
+                    position += length;
                 }
-                offset += length;
             }
         } catch (IOException failed) {
             throw new ObjectStoreException(

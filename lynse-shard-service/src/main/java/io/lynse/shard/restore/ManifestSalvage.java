@@ -28,11 +28,14 @@ final class ManifestSalvage {
     private final Set<String> lostPaths = new HashSet<>();
     private final Set<String> lostDirectories = new HashSet<>();
 
-    ManifestSalvage(StoredManifest manifest, Set<String> lostKeys) {
+    /**
+     * @param corruptFiles the files that are lost although the rest of their object is usable
+     */
+    ManifestSalvage(StoredManifest manifest, Set<String> lostKeys, Set<ManifestFile> corruptFiles) {
         this.manifest = manifest;
         this.lostKeys = Set.copyOf(lostKeys);
         for (ManifestFile file : manifest.files()) {
-            if (!lostKeys.contains(file.key())) continue;
+            if (!lostKeys.contains(file.key()) && !corruptFiles.contains(file)) continue;
             String path = file.file().path();
             lostPaths.add(path);
             if (!StreamSalvage.isSegment(path)) lostDirectories.add(directory(path));
@@ -48,7 +51,7 @@ final class ManifestSalvage {
         return manifest.files().stream()
                 .filter(
                         each ->
-                                !lostKeys.contains(each.key())
+                                !lostPaths.contains(each.file().path())
                                         && !lostDirectories.contains(directory(each.file().path())))
                 .toList();
     }

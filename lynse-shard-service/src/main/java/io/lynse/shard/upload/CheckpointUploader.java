@@ -227,7 +227,7 @@ public final class CheckpointUploader implements AutoCloseable {
                             : current.schedule
                                     .report(location, blocks, System.nanoTime())
                                     .orError(blockError)
-                                    .orError(current.publisher.losses());
+                                    .withLosses(current.publisher.losses());
             // A replica also reports its claim, because a failover would suspend the uploads.
             return Optional.of(
                     store.readOnlyReason().map(report::withRejectedClaim).orElse(report));
@@ -262,8 +262,34 @@ public final class CheckpointUploader implements AutoCloseable {
     }
 
     private void startIfDue(Term current) {
-        if (!running && current.schedule.isDue(System.nanoTime())) {
+        if (running) return;
+        long nowNanos = System.nanoTime();
+        if (current.schedule.isDue(nowNanos)) {
             running = uploads.execute(() -> run(current));
+        } else if (current.schedule.isCheckDue(nowNanos)) {
+            current.schedule.onCheck(nowNanos);
+            running = uploads.execute(() -> check(current));
+        }
+    }
+
+    /** Requests an upload if the store has lost a part of an idle group's restore point. */
+    private void check(Term current) {
+        try {
+            if (!current.publisher.needsRepair()) return;
+            log.atWarn()
+                    .addKeyValue("group", current.target.group())
+                    .log("the store has lost objects of the restore point; uploading them again");
+            synchronized (this) {
+                current.schedule.onLost();
+                current.schedule.request();
+                current.inspectionRequested = true;
+            }
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            var _ = onFailure(current, failure);
+        } finally {
+            synchronized (this) {
+                running = false;
+            }
         }
     }
 
@@ -297,14 +323,17 @@ public final class CheckpointUploader implements AutoCloseable {
         Lsn lastChange = source.lastChange();
         if (inspect || current.publisher.hasSuccessor()) {
             StoredManifest found = current.publisher.inspect().orElse(null);
-            if (found != null
-                    && source.isInHistory(found.epoch(), found.lsn())
-                    && source.hasOnlyChecksums(found.lsn(), lastChange)
-                    && current.publisher.hasFiles(found)) {
+            boolean upToDate =
+                    found != null
+                            && source.isInHistory(found.epoch(), found.lsn())
+                            && source.hasOnlyChecksums(found.lsn(), lastChange);
+            if (found != null && upToDate && current.publisher.hasFiles(found)) {
                 return onCovered(current, found, lastChange, startNanos, false);
             }
             synchronized (this) {
-                if (found != null) {
+                // The store contradicts an age of zero, or the restore point lacks a file.
+                if (upToDate || current.schedule.covers(lastChange)) current.schedule.onLost();
+                if (found != null && !upToDate) {
                     current.schedule.onOutdated(found.completeUntil(), Instant.now(), startNanos);
                 }
             }

@@ -13,22 +13,33 @@ import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
 import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.EpochHandover;
+import io.lynse.objectstore.policy.PackPolicy;
+import io.lynse.objectstore.policy.PackPolicy.FileKind;
 import io.lynse.objectstore.policy.UploadPlan;
+import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ParallelTransfers;
 import io.lynse.storage.dataset.CheckpointFile;
+import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.streams.StreamInventory;
+import io.lynse.streams.StreamSalvage;
 import io.lynse.streams.segment.SegmentObject;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -47,7 +58,9 @@ final class ManifestPublisher {
     private @Nullable String aheadKey;
     private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
     private int uploadsUntilCheck;
-    private List<ManifestFile> inspectedFiles = List.of();
+    private @Nullable StoredManifest restorePoint; // The last one that was read or published.
+    private final Set<SnapshotFile> corruptSegments = ConcurrentHashMap.newKeySet();
+    private Set<String> omittedKeys = Set.of(); // The corrupt segments that the last upload lacks.
     private volatile String losses = "";
     private volatile boolean replacementAllowed;
 
@@ -95,7 +108,7 @@ final class ManifestPublisher {
                                 it ->
                                         !replacementAllowed
                                                 || it.epoch().compareTo(target.epoch()) >= 0);
-        found.ifPresent(manifest -> inspectedFiles = manifest.files());
+        found.ifPresent(manifest -> restorePoint = manifest);
         UploadPlan known = plan;
         if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
             requireNotAhead(found.get(), known == null ? target.epoch() : known.epoch());
@@ -180,6 +193,19 @@ final class ManifestPublisher {
         return manifest.files().stream().noneMatch(file -> lost.contains(file.key()));
     }
 
+    /**
+     * Returns whether the store has lost a part of the restore point that an upload can replace. It
+     * only lists keys.
+     */
+    boolean needsRepair() {
+        StoredManifest manifest = restorePoint;
+        if (manifest == null || store.list(manifest.key()).isEmpty()) return true;
+        Set<String> lost = findLosses(manifest);
+        return manifest.files().stream()
+                .map(ManifestFile::key)
+                .anyMatch(key -> lost.contains(key) && !omittedKeys.contains(key));
+    }
+
     private Set<String> findLosses(StoredManifest manifest) {
         List<LostObject> lost = LostObjects.find(store, manifest);
         losses =
@@ -208,10 +234,7 @@ final class ManifestPublisher {
         source.requireTarget(target);
         claimEpoch();
         boolean check = uploadsUntilCheck == 0;
-        if (check) {
-            UploadPlan known = Objects.requireNonNull(plan, "inspect must be called first");
-            plan = known.lost(missingFiles(known.files()));
-        }
+        if (check) plan = plan().lost(missingFiles(plan().files()));
         StoredManifest manifest;
         var corrupt = new HashSet<String>();
         try (SnapshotLease lease = source.lease()) {
@@ -230,49 +253,119 @@ final class ManifestPublisher {
         // The upload may have taken long, so corruption may have been found in the meantime.
         source.requireIntact();
         claimEpoch();
+        requireNoLaterClaim();
         source.requireTarget(target);
         store.put(manifest.key(), manifest.encode());
+        restorePoint = manifest;
+        omittedKeys = corrupt;
         if (check || !corrupt.isEmpty() || !losses.isEmpty()) findLosses(manifest);
         uploadsUntilCheck = (check ? UPLOADS_PER_CHECK : uploadsUntilCheck) - 1;
         return manifest;
     }
 
-    /** Adds the keys of corrupt log segments to {@code corrupt}. */
-    private UploadPlan uploadFiles(SnapshotLease lease, Set<String> corrupt) {
-        List<SnapshotFile> files =
-                lease.manifest().files().stream().map(ManifestPublisher::file).toList();
-        UploadPlan attempt =
-                Objects.requireNonNull(plan, "inspect must be called first").next(files);
-        plan = attempt;
-        for (ManifestFile missing : attempt.missing()) {
-            source.requireTarget(target);
-            var content = new LeasedFile(lease, files.indexOf(missing.file()));
-            try {
-                store.put(missing.key(), missing.file().bytes(), content);
-            } catch (ObjectStoreException failed) {
-                // With an in-sync replica, a failover follows the scrub, and the next primary
-                // uploads a complete checkpoint.
-                if (content.isCorruptSegment() && source.hasInSyncReplica()) source.requestScrub();
-                if (!content.isCorruptSegment() || source.hasInSyncReplica()) {
-                    content.rethrowFailure();
-                    throw failed;
-                }
-                if (!copyFromRestorePoint(missing)) {
-                    corrupt.add(missing.key());
-                    continue;
-                }
-            }
-            attempt = attempt.uploaded(missing);
-            plan = attempt;
+    /** See {@link EpochHandover}. On a standalone node, {@link #claimEpoch} has this effect. */
+    private void requireNoLaterClaim() {
+        if (target.needsEpoch()) return;
+        Optional<String> later =
+                EpochHandover.laterClaim(store, target.cluster(), target.group(), target.epoch());
+        if (later.isPresent()) {
+            throw UploadSource.unavailable(
+                    "a primary of a later epoch has taken over the uploads. If the cluster was"
+                            + " returned to an older state, move "
+                            + store.locate(later.get())
+                            + " out of the store");
         }
-        return attempt;
     }
 
-    /** Returns false unless an earlier epoch has stored the file before it became corrupt. */
-    private boolean copyFromRestorePoint(ManifestFile missing) {
+    private UploadPlan plan() {
+        return Objects.requireNonNull(plan, "inspect must be called first");
+    }
+
+    /** Makes the first attempt of the epoch reuse the restore point's files, if that is safe. */
+    private void inherit(Set<SnapshotFile> files) {
+        StoredManifest previous = restorePoint;
+        if (plan().hasStarted()
+                || previous == null
+                || previous.files().stream().noneMatch(each -> files.contains(each.file()))) return;
+        if (!target.needsEpoch()) {
+            store.put(
+                    EpochHandover.claimKey(target.cluster(), target.group(), target.epoch()),
+                    "This upload epoch is in use.\n".getBytes(StandardCharsets.UTF_8));
+        }
+        if (EpochHandover.isFinal(store, previous))
+            plan = plan().inheriting(previous).lost(findLosses(previous));
+    }
+
+    /** The log and the stream manifest are not packed, because much other data depends on them. */
+    private FileKind kind(SnapshotFile file) {
+        String path = file.path();
+        if (StreamSalvage.isStreamFile(path)) {
+            return StreamSalvage.isSegment(path) && !corruptSegments.contains(file)
+                    ? FileKind.EVENTS
+                    : FileKind.SEPARATE;
+        }
+        return path.startsWith(DirectoryLayout.COLLECTIONS) ? FileKind.ROWS : FileKind.SEPARATE;
+    }
+
+    /** Adds the keys of corrupt log segments to {@code corrupt}. */
+    private UploadPlan uploadFiles(SnapshotLease lease, Set<String> corrupt) {
+        Map<SnapshotFile, Integer> indexes = LeasedObject.indexes(lease);
+        corruptSegments.retainAll(indexes.keySet());
+        // A stored pack proves the support, which a new coordinator cannot while a member is down.
+        boolean packs = source.allowsPacks() || (restorePoint != null && restorePoint.hasPacks());
+        if (packs) inherit(indexes.keySet());
+        PackPolicy policy = packs ? new PackPolicy(this::kind) : PackPolicy.NO_PACKS;
+        Predicate<PlannedObject> upload =
+                object -> upload(object, new LeasedObject(lease, indexes, object));
+        // A pack with a corrupt segment is planned again without that segment.
+        do {
+            plan = plan().next(List.copyOf(indexes.keySet()), policy);
+            uploadMissing(object -> !object.isCatalog(), upload);
+        } while (plan().missing().stream().anyMatch(object -> object.files().size() > 1));
+        uploadMissing(PlannedObject::isCatalog, upload);
+        plan().missing().forEach(object -> corrupt.add(object.key()));
+        return plan();
+    }
+
+    private void uploadMissing(Predicate<PlannedObject> selected, Predicate<PlannedObject> upload) {
+        Set<String> stored = ConcurrentHashMap.newKeySet();
+        try {
+            ParallelTransfers.forEach(
+                    plan().missing().stream().filter(selected).toList(),
+                    object -> {
+                        if (upload.test(object)) stored.add(object.key());
+                    });
+        } finally {
+            plan = plan().uploaded(stored);
+        }
+    }
+
+    /** Returns false if a corrupt log segment prevents the upload. Runs on several threads. */
+    private boolean upload(PlannedObject object, LeasedObject content) {
+        source.requireTarget(target);
+        try {
+            store.put(object.key(), object.bytes(), content);
+            return true;
+        } catch (ObjectStoreException failed) {
+            SnapshotFile segment = content.corruptSegment().orElse(null);
+            // With an in-sync replica, a failover follows the scrub, and the next primary
+            // uploads a complete checkpoint.
+            if (segment != null && source.hasInSyncReplica()) source.requestScrub();
+            if (segment == null || source.hasInSyncReplica()) {
+                content.rethrowFailure();
+                throw failed;
+            }
+            corruptSegments.add(segment);
+            return object.files().size() == 1 && copyFromRestorePoint(segment, object.key());
+        }
+    }
+
+    /** Returns false unless an earlier upload has stored the file before it became corrupt. */
+    private boolean copyFromRestorePoint(SnapshotFile file, String key) {
+        if (restorePoint == null) return false;
         ManifestFile stored =
-                inspectedFiles.stream()
-                        .filter(each -> each.file().equals(missing.file()))
+                restorePoint.files().stream()
+                        .filter(each -> each.file().equals(file))
                         .findFirst()
                         .orElse(null);
         if (stored == null) return false;
@@ -282,7 +375,10 @@ final class ManifestPublisher {
             if (!failed.isLostObject()) throw failed;
             return false;
         }
-        store.put(missing.key(), missing.file().bytes(), offset -> store.get(stored.key(), offset));
+        store.put(
+                key,
+                file.bytes(),
+                offset -> store.get(stored.key(), stored.offset() + offset, file.bytes() - offset));
         return true;
     }
 

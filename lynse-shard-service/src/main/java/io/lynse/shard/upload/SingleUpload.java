@@ -1,14 +1,20 @@
 package io.lynse.shard.upload;
 
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.PackPolicy;
 import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ParallelTransfers;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.streams.StreamInventory;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Uploads one snapshot to a prefix that has no other writer and no earlier upload. */
 public final class SingleUpload {
@@ -18,27 +24,29 @@ public final class SingleUpload {
     public static StoredManifest run(
             ObjectStore store, UploadTarget target, SnapshotLease lease, Instant completeUntil) {
         StreamInventory inventory = StreamInventory.of(lease);
+        Map<SnapshotFile, Integer> indexes = LeasedObject.indexes(lease);
+        // The release of the cluster that will restore the snapshot is unknown.
         UploadPlan plan =
                 UploadPlan.start(target.cluster(), target.group(), target.epoch())
-                        .next(
-                                lease.manifest().files().stream()
-                                        .map(ManifestPublisher::file)
-                                        .toList());
-        List<StoredManifest.ManifestFile> files = plan.files();
-        for (int i = 0; i < files.size(); i++) {
-            var content = new LeasedFile(lease, i);
-            try {
-                store.put(files.get(i).key(), files.get(i).file().bytes(), content);
-            } catch (ObjectStoreException failed) {
-                content.rethrowFailure();
-                throw failed;
-            }
-            plan = plan.uploaded(files.get(i));
-        }
-        return plan.manifest(
-                lease.lsn(),
-                completeUntil,
-                inventory.lastSequence(),
-                inventory.blocks().stream().map(ManifestPublisher::block).toList());
+                        .next(List.copyOf(indexes.keySet()), PackPolicy.NO_PACKS);
+        Set<String> stored = ConcurrentHashMap.newKeySet();
+        ParallelTransfers.forEach(
+                plan.missing(),
+                object -> {
+                    var content = new LeasedObject(lease, indexes, object);
+                    try {
+                        store.put(object.key(), object.bytes(), content);
+                    } catch (ObjectStoreException failed) {
+                        content.rethrowFailure();
+                        throw failed;
+                    }
+                    stored.add(object.key());
+                });
+        return plan.uploaded(stored)
+                .manifest(
+                        lease.lsn(),
+                        completeUntil,
+                        inventory.lastSequence(),
+                        inventory.blocks().stream().map(ManifestPublisher::block).toList());
     }
 }

@@ -17,7 +17,10 @@ final class UploadSchedule {
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
+    private static final int INTERVALS_PER_CHECK = 10;
+
     private final Duration interval;
+    private long checkAtNanos;
     private @Nullable Lsn covered; // Null until a restore point is known.
     private @Nullable Long uncoveredSinceNanos;
     private long notBeforeNanos;
@@ -28,6 +31,7 @@ final class UploadSchedule {
     UploadSchedule(Duration interval, long nowNanos) {
         this.interval = interval;
         notBeforeNanos = nowNanos;
+        checkAtNanos = nowNanos + checkIntervalNanos();
     }
 
     /** Records the last write that the member has applied. */
@@ -49,6 +53,25 @@ final class UploadSchedule {
 
     boolean isDue(long nowNanos) {
         return requested || (isPending() && nowNanos - notBeforeNanos >= 0);
+    }
+
+    /** Returns whether an idle primary must check that its restore point still exists. */
+    boolean isCheckDue(long nowNanos) {
+        return !isPending() && nowNanos - checkAtNanos >= 0;
+    }
+
+    void onCheck(long nowNanos) {
+        checkAtNanos = nowNanos + checkIntervalNanos();
+    }
+
+    private long checkIntervalNanos() {
+        return interval.toNanos() * INTERVALS_PER_CHECK;
+    }
+
+    /** Records that the store has lost the restore point, or one of its files. */
+    void onLost() {
+        covered = null;
+        uncoveredSinceNanos = null;
     }
 
     void onStart() {

@@ -74,6 +74,11 @@ final class UploadSource implements AutoCloseable {
         }
     }
 
+    /** Returns whether every process that reads this member's manifests supports packs. */
+    boolean allowsPacks() {
+        return assignment() == null || membership.clusterSupportsPacks();
+    }
+
     /** Returns whether another member can take over with intact data. */
     boolean hasInSyncReplica() {
         Assignment assignment = assignment();

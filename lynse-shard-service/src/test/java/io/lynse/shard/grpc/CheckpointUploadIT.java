@@ -15,11 +15,16 @@ import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.objectstore.policy.EpochHandover;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.shard.restore.ManifestInstaller;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.shard.upload.UploadResources;
+import io.lynse.storage.snapshot.SnapshotReceiver;
 import io.lynse.wire.v1.MemberRef;
+import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.Replica;
 import io.lynse.wire.v1.UploadCheckpointRequest;
 
@@ -39,6 +44,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Tests the uploads of a primary. The interval is an hour, so only a test's request uploads. */
@@ -55,12 +62,15 @@ class CheckpointUploadIT extends PromotedShard {
     @BeforeEach
     void startUploads() {
         store = new FaultyStore(bucket);
-        resources =
-                new UploadResources(
-                        new ConfiguredStore(
-                                Optional.of(store), Duration.ofHours(1), Duration.ZERO, 0));
+        shard.stub().probe(ProbeRequest.newBuilder().setPacksSupported(true).build());
+        resources = resources(Duration.ofHours(1));
         startUploader();
         awaitUploaded();
+    }
+
+    private UploadResources resources(Duration interval) {
+        return new UploadResources(
+                new ConfiguredStore(Optional.of(store), interval, Duration.ZERO, 0));
     }
 
     @AfterEach
@@ -85,6 +95,141 @@ class CheckpointUploadIT extends PromotedShard {
         assertThat(restorePoint().files()).containsAnyElementsOf(first.files());
         assertThat(store.puts).doesNotHaveDuplicates().last().isEqualTo(restorePoint().key());
         assertRestorePointIsComplete();
+    }
+
+    @Test
+    void smallFilesArePackedOnlyOnceTheClusterSupportsIt() throws IOException {
+        uploader.close();
+        store.list("").forEach(object -> store.delete(object.key()));
+        write(1);
+        restartInEpoch(2);
+        uploadNow();
+        assertThat(restorePoint().objects())
+                .hasSameSizeAs(restorePoint().files())
+                .hasSizeGreaterThan(10);
+
+        shard.stub().probe(ProbeRequest.newBuilder().setPacksSupported(true).build());
+        store.puts.clear();
+        write(2);
+        uploadNow();
+        assertThat(store.puts).hasSizeLessThanOrEqualTo(5);
+        assertRestorePointIsComplete();
+    }
+
+    @Test
+    void aRestartReusesUnchangedFiles() throws IOException {
+        write(1);
+        uploadNow();
+        StoredManifest before = restorePoint();
+        write(1);
+        restartInEpoch(2);
+        uploadNow();
+        assertThat(restorePoint().epoch()).isEqualTo(new Epoch(2));
+        assertThat(restorePoint().files()).containsAnyElementsOf(before.files());
+        assertRestorePointIsComplete();
+    }
+
+    @Test
+    void aRestartReusesNothingIfAManifestCanStillArrive() throws IOException {
+        write(1);
+        uploadNow();
+        String oldEpoch = BucketLayout.epochPrefix(CLUSTER, GROUP, new Epoch(1));
+        store.beforePut =
+                key -> {
+                    if (key.startsWith(oldEpoch + "manifests/")) fail(key);
+                };
+        write(1);
+        assertUploadFails(LynseError.Unavailable.class, "injected");
+        restartInEpoch(2);
+        uploadNow();
+        assertThat(restorePoint().files()).noneMatch(file -> file.key().startsWith(oldEpoch));
+    }
+
+    @Test
+    void aSuccessorsClaimStopsThePublication() {
+        StoredManifest before = restorePoint();
+        String claim = EpochHandover.claimKey(CLUSTER, GROUP, new Epoch(2));
+        store.beforePut =
+                key -> {
+                    if (BucketLayout.isCatalog(key)) store.put(claim, new byte[1]);
+                };
+        write(1);
+        assertUploadFails(LynseError.Unavailable.class, claim);
+        assertThat(restorePoint()).isEqualTo(before);
+    }
+
+    @Test
+    void anIdlePrimaryReportsAndReplacesVanishedObjects() throws IOException {
+        write(1);
+        uploadNow();
+        stopUploads();
+        resources = resources(Duration.ofMillis(10));
+        restartInEpoch(2);
+        awaitUploaded();
+        for (String kind : List.of("-pack-", "/manifests/")) {
+            var repair = new CompletableFuture<UploadReport>();
+            store.beforePut = _ -> repair.complete(report());
+            store.list("").stream()
+                    .filter(object -> object.key().contains(kind))
+                    .forEach(object -> store.delete(object.key()));
+            await().until(repair::isDone);
+            assertThat(repair.join().restorePointAge()).isNotEqualTo(Duration.ZERO);
+            awaitUploaded();
+            assertRestorePointIsComplete();
+        }
+    }
+
+    @Test
+    void objectsAreTransferredConcurrentlyAndRestoredWithOneGetEach(@TempDir Path other)
+            throws IOException {
+        write(1);
+        uploadNow();
+        store.beforePut = awaitingSecondRequest();
+        write(1);
+        uploadNow();
+        StoredManifest manifest = restorePoint();
+        var gets = new AtomicInteger();
+        store.beforeGet = awaitingSecondRequest().andThen(_ -> gets.incrementAndGet());
+        try (RunningShard empty = RunningShard.open(other);
+                SnapshotReceiver receiver = empty.engine.storage().snapshotReceiver()) {
+            assertThat(new ManifestInstaller(store).stage(manifest, null, receiver, () -> false))
+                    .isNotNull();
+        }
+        assertThat(gets).hasValue(manifest.objects().size()).hasValueLessThan(7);
+    }
+
+    @Test
+    void aCorruptByteInAPackIsDetectedAndCanBeLeftOut(@TempDir Path other) throws IOException {
+        write(1);
+        uploadNow();
+        StoredManifest manifest = restorePoint();
+        ManifestFile file =
+                manifest.files().stream()
+                        .filter(each -> each.offset() > 0)
+                        .findFirst()
+                        .orElseThrow();
+        byte[] pack = Files.readAllBytes(bucket.resolve(file.key()));
+        pack[(int) file.offset()] ^= 1;
+        Files.write(bucket.resolve(file.key()), pack);
+        assertThatThrownBy(() -> manifest.objects().forEach(new BucketReader(store)::verify))
+                .hasMessageContaining(file.key());
+        var installer = new ManifestInstaller(store);
+        String losses = BucketLayout.groupLosses("restored", GROUP);
+        try (RunningShard empty = RunningShard.open(other);
+                SnapshotReceiver receiver = empty.engine.storage().snapshotReceiver()) {
+            assertThatThrownBy(() -> installer.stage(manifest, null, receiver, () -> false))
+                    .hasMessageContaining(file.key());
+            assertThat(installer.stage(manifest, losses, receiver, () -> false)).isNotNull();
+        }
+        assertThat(bucket.resolve(losses)).content().contains("docs/articles");
+    }
+
+    private static Consumer<String> awaitingSecondRequest() {
+        var requests = new AtomicInteger();
+        return _ -> {
+            requests.incrementAndGet();
+            await().until(() -> requests.get() > 1);
+        };
     }
 
     @Test
@@ -210,6 +355,7 @@ class CheckpointUploadIT extends PromotedShard {
         restartInEpoch(2);
         assertThat(uploadNow()).isEqualTo(manifest.key());
         assertThat(report().lastError()).contains(key);
+        assertThat(report().restorePointAge()).isNull();
 
         store.put(key, new byte[1]);
         assertThat(uploadNow()).isEqualTo(manifest.key());
@@ -220,12 +366,13 @@ class CheckpointUploadIT extends PromotedShard {
     void aCorruptFileIsNotUploaded() {
         StoredManifest before = restorePoint();
         write(1);
+        var pack = new CompletableFuture<String>();
         store.beforePut =
                 key -> {
-                    if (key.endsWith("-catalog")) corruptLargestFile();
+                    if (key.contains("-pack-") && pack.complete(key)) corruptLargestFile();
                 };
         assertUploadFails(LynseError.Unavailable.class, "does not match its checksum");
-        assertThat(store.list(store.puts.getLast())).isEmpty();
+        assertThat(store.list(pack.join())).isEmpty();
         assertThat(restorePoint()).isEqualTo(before);
     }
 

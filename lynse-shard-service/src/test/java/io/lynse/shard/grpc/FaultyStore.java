@@ -2,7 +2,9 @@ package io.lynse.shard.grpc;
 
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ForwardingObjectStore;
+import io.lynse.objectstore.store.ObjectStore.ObjectContent;
 
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,6 +18,7 @@ final class FaultyStore extends ForwardingObjectStore {
     volatile Consumer<String> beforePut = _ -> {};
     volatile Consumer<String> afterPut = _ -> {};
     volatile Consumer<String> beforeList = _ -> {};
+    volatile Consumer<String> beforeGet = _ -> {};
 
     FaultyStore(Path root) {
         super(new DirectoryObjectStore(root));
@@ -39,5 +42,11 @@ final class FaultyStore extends ForwardingObjectStore {
     public List<String> listDirectories(String prefix) {
         beforeList.accept(prefix);
         return store.listDirectories(prefix);
+    }
+
+    @Override
+    public InputStream get(String key, long offset) {
+        beforeGet.accept(key);
+        return store.get(key, offset);
     }
 }

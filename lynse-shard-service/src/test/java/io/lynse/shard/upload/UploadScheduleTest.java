@@ -28,6 +28,15 @@ class UploadScheduleTest {
     }
 
     @Test
+    void anIdleGroupChecksItsRestorePointEveryTenIntervals() {
+        uploaded(5, 0);
+        assertThat(schedule.isCheckDue(at(599))).isFalse();
+        assertThat(schedule.isCheckDue(at(600))).isTrue();
+        schedule.onCheck(at(600));
+        assertThat(schedule.isCheckDue(at(1199))).isFalse();
+    }
+
+    @Test
     void uploadsAreAnIntervalApartUnlessRequested() {
         uploaded(5, 0);
         schedule.observe(new Lsn(6), at(10));

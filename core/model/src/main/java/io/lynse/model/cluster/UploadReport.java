@@ -51,6 +51,16 @@ public record UploadReport(
                         claimRejected);
     }
 
+    /** Returns this report with what the restore point has lost, unless that text is empty. */
+    public UploadReport withLosses(String losses) {
+        if (losses.isEmpty()) return this;
+        // Zero would state that the store has every write.
+        Duration age = Duration.ZERO.equals(restorePointAge) ? null : restorePointAge;
+        return new UploadReport(
+                        location, pendingCheckpoints, pendingBlocks, age, lastError, claimRejected)
+                .orError(losses);
+    }
+
     /** Returns this report with a rejected claim. The reason replaces any other error. */
     public UploadReport withRejectedClaim(String reason) {
         return new UploadReport(

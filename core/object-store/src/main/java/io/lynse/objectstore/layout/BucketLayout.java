@@ -17,8 +17,10 @@ import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /**
  * Builds and parses all keys. Keys are relative to the configured prefix.
@@ -34,6 +36,7 @@ import java.util.regex.Pattern;
  * CLUSTER/groups/GROUP/eEPOCH/claims/TOKEN
  * CLUSTER/groups/GROUP/eEPOCH/manifests/SERIAL
  * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-PATH
+ * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-pack-NUMBER
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID.seg
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID-rDELETION_LSN.seg
  * </pre>
@@ -157,13 +160,45 @@ public final class BucketLayout {
      */
     public static String file(
             String cluster, ShardGroupId group, Epoch epoch, long serial, SnapshotFile file) {
-        return epochPrefix(cluster, group, epoch)
-                + "files/"
-                + digits(serial)
+        return filesPrefix(cluster, group, epoch) + fileName(serial, file.crc32(), file.path());
+    }
+
+    /**
+     * Like {@link #file}, for a pack. The checksum covers the descriptions of its files.
+     *
+     * @param number distinguishes the packs of one upload
+     */
+    public static String pack(
+            String cluster,
+            ShardGroupId group,
+            Epoch epoch,
+            long serial,
+            int number,
+            List<SnapshotFile> files) {
+        var crc = new CRC32();
+        for (SnapshotFile file : files) {
+            String line = file.path() + " " + file.bytes() + " " + file.crc32() + "\n";
+            crc.update(line.getBytes(StandardCharsets.UTF_8));
+        }
+        return filesPrefix(cluster, group, epoch)
+                + fileName(serial, (int) crc.getValue(), "pack-" + number);
+    }
+
+    public static String filesPrefix(String cluster, ShardGroupId group, Epoch epoch) {
+        return epochPrefix(cluster, group, epoch) + "files/";
+    }
+
+    /** Returns whether the key of a checkpoint file is that of a catalog. */
+    public static boolean isCatalog(String fileKey) {
+        return fileKey.endsWith("-catalog");
+    }
+
+    private static String fileName(long serial, int crc32, String path) {
+        return digits(serial)
                 + "-"
-                + HEX.toHexDigits(file.crc32())
+                + HEX.toHexDigits(crc32)
                 + "-"
-                + encodeName(file.path().replace('/', '-'));
+                + encodeName(path.replace('/', '-'));
     }
 
     /**

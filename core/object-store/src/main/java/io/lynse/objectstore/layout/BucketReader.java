@@ -8,6 +8,7 @@ import io.lynse.objectstore.layout.BucketKey.ImageKey;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketKey.RestorePlanKey;
 import io.lynse.objectstore.layout.StoredCluster.ClusterOrigin;
+import io.lynse.objectstore.layout.StoredManifest.ChecksummedRange;
 import io.lynse.objectstore.layout.StoredManifest.ReferencedObject;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -364,11 +365,22 @@ public final class BucketReader {
      */
     public void verify(ReferencedObject object) {
         var crc = new CRC32();
+        List<ChecksummedRange> ranges = object.ranges();
+        int next = 0;
+        boolean matches = true;
         var buffer = new byte[Math.clamp(object.bytes(), 1, BUFFER_BYTES)];
         long length = 0;
         try (InputStream in = store.get(object.key(), 0)) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                crc.update(buffer, 0, Math.clamp(object.checksummedBytes() - length, 0, read));
+                for (; next < ranges.size(); next++) {
+                    ChecksummedRange range = ranges.get(next);
+                    long end = range.offset() + range.bytes() - length;
+                    int from = Math.clamp(range.offset() - length, 0, read);
+                    crc.update(buffer, from, Math.clamp(end, from, read) - from);
+                    if (end > read) break;
+                    matches &= (int) crc.getValue() == range.crc32();
+                    crc.reset();
+                }
                 length += read;
             }
         } catch (IOException failure) {
@@ -377,7 +389,7 @@ public final class BucketReader {
         if (length != object.bytes()) {
             throw corrupt(object.key(), "it has " + length + " bytes instead of " + object.bytes());
         }
-        if ((int) crc.getValue() != object.crc32()) {
+        if (!matches) {
             throw corrupt(object.key(), "checksum mismatch");
         }
     }

@@ -54,8 +54,11 @@ public final class LostObjects {
                         .ifPresent(lost::add);
             }
         }
-        for (ManifestFile file : manifest.files()) {
-            finder.check(file.object(), "the file " + file.file().path()).ifPresent(lost::add);
+        for (List<ManifestFile> files : StoredManifest.byObject(manifest.files())) {
+            ManifestFile first = files.getFirst();
+            String others = files.size() == 1 ? "" : " and " + (files.size() - 1) + " more";
+            finder.check(first.object(), "the file " + first.file().path() + others)
+                    .ifPresent(lost::add);
         }
         return lost;
     }

@@ -37,6 +37,7 @@ import java.util.function.Supplier;
  * object   = magic:8 version:4 body crc32c:4       the checksum covers all bytes before it
  * manifest = cluster:text group:text epoch serial lsn completeUntil lastSequence [file] [block]
  * file     = path:text bytes checksummedBytes crc32:4 key:text
+ *            offset objectBytes                    only in version 2, which has packs
  * block    = stream:text firstSequence [segment]
  * segment  = key:text bytes crc32:4
  * image    = cluster:text metaEpoch created kind:4 [group:text] content:bytes
@@ -53,13 +54,15 @@ final class ObjectCodec {
     private static final String RESTORE_PLAN = "LYNSERST";
     private static final int MAGIC_BYTES = 8;
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_PACKS = 2;
     private static final int CLUSTER_JSON = 1;
     private static final int EQUAL_NODES = 2;
 
     private ObjectCodec() {}
 
     static byte[] encode(StoredManifest manifest) {
-        var out = new ObjectOutput(MANIFEST);
+        boolean packs = manifest.hasPacks();
+        var out = new ObjectOutput(MANIFEST, packs ? VERSION_WITH_PACKS : VERSION);
         out.text(manifest.cluster());
         out.text(manifest.group().value());
         out.int64(manifest.epoch().value());
@@ -67,17 +70,21 @@ final class ObjectCodec {
         out.int64(manifest.lsn().value());
         out.int64(manifest.completeUntil().toEpochMilli());
         out.int64(manifest.lastSequence());
-        out.list(manifest.files(), file -> write(file, out));
+        out.list(manifest.files(), file -> write(file, packs, out));
         out.list(manifest.blocks(), block -> write(block, out));
         return out.finish();
     }
 
-    private static void write(ManifestFile file, ObjectOutput out) {
+    private static void write(ManifestFile file, boolean packs, ObjectOutput out) {
         out.text(file.file().path());
         out.int64(file.file().bytes());
         out.int64(file.file().checksummedBytes());
         out.int32(file.file().crc32());
         out.text(file.key());
+        if (packs) {
+            out.int64(file.offset());
+            out.int64(file.objectBytes());
+        }
     }
 
     private static void write(ManifestBlock block, ObjectOutput out) {
@@ -111,8 +118,11 @@ final class ObjectCodec {
     }
 
     private static ManifestFile file(ByteBuffer in) {
-        return new ManifestFile(
-                new SnapshotFile(text(in), in.getLong(), in.getLong(), in.getInt()), text(in));
+        var file = new SnapshotFile(text(in), in.getLong(), in.getLong(), in.getInt());
+        int version = in.getInt(MAGIC_BYTES);
+        return version == VERSION_WITH_PACKS
+                ? new ManifestFile(file, text(in), in.getLong(), in.getLong())
+                : new ManifestFile(file, text(in));
     }
 
     private static ManifestBlock block(ByteBuffer in) {
@@ -123,7 +133,7 @@ final class ObjectCodec {
     }
 
     static byte[] encode(StoredImage image) {
-        var out = new ObjectOutput(IMAGE);
+        var out = new ObjectOutput(IMAGE, VERSION);
         out.text(image.cluster());
         out.int64(image.metaEpoch());
         out.int64(image.created().toEpochMilli());
@@ -157,7 +167,7 @@ final class ObjectCodec {
     }
 
     static byte[] encode(StoredBackup backup) {
-        var out = new ObjectOutput(BACKUP);
+        var out = new ObjectOutput(BACKUP, VERSION);
         out.text(backup.cluster());
         out.text(backup.name());
         out.int64(backup.created().toEpochMilli());
@@ -188,7 +198,7 @@ final class ObjectCodec {
     }
 
     static byte[] encode(StoredRestorePlan plan) {
-        var out = new ObjectOutput(RESTORE_PLAN);
+        var out = new ObjectOutput(RESTORE_PLAN, VERSION);
         out.text(plan.cluster());
         out.int64(plan.created().toEpochMilli());
         out.bytes(encode(plan.source()));
@@ -216,7 +226,8 @@ final class ObjectCodec {
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, MAGIC_BYTES, end - MAGIC_BYTES);
         int version = in.getInt();
-        if (version != VERSION) {
+        int supported = magic.equals(MANIFEST) ? VERSION_WITH_PACKS : VERSION;
+        if (version < VERSION || version > supported) {
             throw new ObjectStoreException(
                     StoreFailure.MISCONFIGURED,
                     "the object "
@@ -224,7 +235,7 @@ final class ObjectCodec {
                             + " has format version "
                             + version
                             + ", but this build supports version "
-                            + VERSION
+                            + supported
                             + "; run a newer version of Lynse",
                     null);
         }
@@ -280,9 +291,9 @@ final class ObjectCodec {
     private static final class ObjectOutput {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        ObjectOutput(String magic) {
+        ObjectOutput(String magic, int version) {
             out.writeBytes(magic.getBytes(StandardCharsets.US_ASCII));
-            int32(VERSION);
+            int32(version);
         }
 
         void int32(int value) {

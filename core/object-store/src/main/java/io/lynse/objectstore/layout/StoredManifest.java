@@ -9,7 +9,10 @@ import io.lynse.objectstore.store.ObjectStoreException;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The committed state of one shard group after one log entry. Storing a manifest publishes it, so
@@ -46,11 +49,29 @@ public record StoredManifest(
                 throw new IllegalArgumentException("invalid lengths for the file " + path);
             }
         }
+
+        public boolean isCatalog() {
+            return path.equals("catalog");
+        }
     }
 
-    /** A file of the snapshot, and the key of its object. */
-    public record ManifestFile(SnapshotFile file, String key) {
+    /**
+     * A file of the snapshot, and its place in the store. A <i>pack</i> is an object that consists
+     * of several files.
+     *
+     * @param offset the position of the file in the object
+     * @param objectBytes the length of the whole object
+     */
+    public record ManifestFile(SnapshotFile file, String key, long offset, long objectBytes) {
+        /** Creates the entry of a file that is an object of its own. */
+        public ManifestFile(SnapshotFile file, String key) {
+            this(file, key, 0, file.bytes());
+        }
+
         public ManifestFile {
+            if (offset < 0 || objectBytes < file.bytes() || offset > objectBytes - file.bytes()) {
+                throw new IllegalArgumentException(file.path() + " is outside its object " + key);
+            }
             if (!(BucketLayout.parse(key).orElse(null) instanceof FileKey)) {
                 throw new IllegalArgumentException("not the key of a checkpoint file: " + key);
             }
@@ -58,11 +79,19 @@ public record StoredManifest(
 
         /** Returns whether this is the file without which no other file can be restored. */
         public boolean isCatalog() {
-            return file.path().equals("catalog");
+            return file.isCatalog();
+        }
+
+        public boolean isPacked() {
+            return objectBytes != file.bytes();
         }
 
         public ReferencedObject object() {
-            return new ReferencedObject(key, file.bytes(), file.checksummedBytes(), file.crc32());
+            return new ReferencedObject(key, objectBytes, List.of(range()));
+        }
+
+        private ChecksummedRange range() {
+            return new ChecksummedRange(offset, file.checksummedBytes(), file.crc32());
         }
     }
 
@@ -100,8 +129,22 @@ public record StoredManifest(
         }
     }
 
-    /** A file or a block segment, with the values that verify it. */
-    public record ReferencedObject(String key, long bytes, long checksummedBytes, int crc32) {}
+    /** A part of an object, and its CRC-32. */
+    public record ChecksummedRange(long offset, long bytes, int crc32) {}
+
+    /** A file, a pack or a block segment, with the ranges that verify it in ascending order. */
+    public record ReferencedObject(String key, long bytes, List<ChecksummedRange> ranges) {
+        public ReferencedObject {
+            ranges =
+                    ranges.stream()
+                            .sorted(Comparator.comparingLong(ChecksummedRange::offset))
+                            .toList();
+        }
+
+        public ReferencedObject(String key, long bytes, long checksummedBytes, int crc32) {
+            this(key, bytes, List.of(new ChecksummedRange(0, checksummedBytes, crc32)));
+        }
+    }
 
     public StoredManifest {
         if (serial < 0 || lastSequence < 0) {
@@ -125,10 +168,31 @@ public record StoredManifest(
                 : this;
     }
 
-    /** Returns the files, followed by the segments of the blocks in the store. */
+    public boolean hasPacks() {
+        return files.stream().anyMatch(ManifestFile::isPacked);
+    }
+
+    /** Groups files by their object, in the order of each object's first file. */
+    public static List<List<ManifestFile>> byObject(List<ManifestFile> files) {
+        return List.copyOf(
+                files.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        ManifestFile::key, LinkedHashMap::new, Collectors.toList()))
+                        .values());
+    }
+
+    /** Returns each file or pack once, followed by the segments of the blocks in the store. */
     public List<ReferencedObject> objects() {
         var objects = new ArrayList<ReferencedObject>();
-        files.forEach(file -> objects.add(file.object()));
+        for (List<ManifestFile> members : byObject(files)) {
+            ManifestFile first = members.getFirst();
+            objects.add(
+                    new ReferencedObject(
+                            first.key(),
+                            first.objectBytes(),
+                            members.stream().map(ManifestFile::range).toList()));
+        }
         blocks.forEach(block -> block.segments().forEach(segment -> objects.add(segment.object())));
         return objects;
     }

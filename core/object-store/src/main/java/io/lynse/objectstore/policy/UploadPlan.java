@@ -11,10 +11,14 @@ import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The keys of one attempt to upload a snapshot, and the files that the store still lacks.
@@ -22,10 +26,10 @@ import java.util.Set;
  * the attempt fails:
  *
  * <pre>
- * plan = plan.next(filesOfTheSnapshot);
- * for (ManifestFile file : plan.missing()) {
- *     store.put(file.key(), ...);
- *     plan = plan.uploaded(file);
+ * plan = plan.next(filesOfTheSnapshot, packPolicy);
+ * for (PlannedObject object : plan.missing()) {
+ *     store.put(object.key(), ...);
+ *     plan = plan.uploaded(Set.of(object.key()));
  * }
  * StoredManifest manifest = plan.manifest(...);
  * store.put(manifest.key(), manifest.encode());
@@ -34,12 +38,19 @@ import java.util.Set;
  * <p>Every attempt has a new serial, so no key is written twice, even if a failed PUT takes effect
  * later. An attempt reuses only the confirmed keys of the attempt directly before it. A key that
  * one manifest has dropped is therefore never referenced again, which {@link SweepPolicy} relies
- * on.
+ * on. {@link EpochHandover} extends that rule to the first attempt of an epoch.
  *
  * <p>A new primary must apply the log that it has inherited before it takes its first snapshot.
  * Otherwise its manifest could replace a restore point with an older state.
  */
 public final class UploadPlan {
+    /** An object to upload, which is the concatenation of its files. */
+    public record PlannedObject(String key, long bytes, List<SnapshotFile> files) {
+        public boolean isCatalog() {
+            return files.getFirst().isCatalog();
+        }
+    }
+
     private final String cluster;
     private final ShardGroupId group;
     private final Epoch epoch;
@@ -67,30 +78,80 @@ public final class UploadPlan {
         return new UploadPlan(cluster, group, epoch, 0, List.of(), Set.of());
     }
 
-    /** Returns the plan of the next attempt, whether this attempt has succeeded or failed. */
-    public UploadPlan next(List<SnapshotFile> snapshot) {
-        var confirmed = new HashMap<SnapshotFile, ManifestFile>();
-        for (ManifestFile each : files) {
-            if (!missingKeys.contains(each.key())) confirmed.put(each.file(), each);
-        }
-        var planned = new ArrayList<ManifestFile>();
-        var missing = new HashSet<String>();
-        for (SnapshotFile file : snapshot) {
-            ManifestFile entry = confirmed.get(file);
-            if (entry == null) {
-                String key = BucketLayout.file(cluster, group, epoch, serial + 1, file);
-                entry = new ManifestFile(file, key);
-                missing.add(key);
-            }
-            planned.add(entry);
-        }
-        return new UploadPlan(cluster, group, epoch, serial + 1, List.copyOf(planned), missing);
+    /** Returns whether the epoch has had an attempt. */
+    public boolean hasStarted() {
+        return serial > 0;
     }
 
-    /** Returns the plan after the store has confirmed the PUT of a file. */
-    public UploadPlan uploaded(ManifestFile file) {
+    /** Returns a plan whose first attempt reuses a manifest that {@link EpochHandover#isFinal}. */
+    public UploadPlan inheriting(StoredManifest manifest) {
+        if (hasStarted()) throw new IllegalStateException("the epoch has already had an attempt");
+        return new UploadPlan(cluster, group, epoch, serial, manifest.files(), Set.of());
+    }
+
+    /** Returns the plan of the next attempt, whether this attempt has succeeded or failed. */
+    public UploadPlan next(List<SnapshotFile> snapshot, PackPolicy policy) {
+        var added = new LinkedHashSet<>(snapshot);
+        // EpochHandover needs a new catalog from every attempt. Sorting by key keeps files of a
+        // similar age together.
+        List<ManifestFile> live =
+                files.stream()
+                        .filter(
+                                each ->
+                                        !each.isCatalog()
+                                                && !missingKeys.contains(each.key())
+                                                && added.contains(each.file()))
+                        .sorted(Comparator.comparing(ManifestFile::key))
+                        .toList();
+        live.forEach(each -> added.remove(each.file()));
+        var entries = new HashMap<SnapshotFile, ManifestFile>();
+        policy.reusable(live, dropsCollection(snapshot))
+                .forEach(each -> entries.put(each.file(), each));
+        List<SnapshotFile> moved =
+                live.stream()
+                        .map(ManifestFile::file)
+                        .filter(file -> !entries.containsKey(file))
+                        .toList();
+        var objects = new ArrayList<>(policy.divide(List.copyOf(added)));
+        objects.addAll(policy.divide(moved));
+
+        var missing = new HashSet<String>();
+        for (List<SnapshotFile> object : objects) {
+            String key =
+                    object.size() == 1
+                            ? BucketLayout.file(
+                                    cluster, group, epoch, serial + 1, object.getFirst())
+                            : BucketLayout.pack(
+                                    cluster, group, epoch, serial + 1, missing.size(), object);
+            missing.add(key);
+            long bytes = object.stream().mapToLong(SnapshotFile::bytes).sum();
+            long offset = 0;
+            for (SnapshotFile file : object) {
+                entries.put(file, new ManifestFile(file, key, offset, bytes));
+                offset += file.bytes();
+            }
+        }
+        List<ManifestFile> planned =
+                snapshot.stream().map(file -> Objects.requireNonNull(entries.get(file))).toList();
+        return new UploadPlan(cluster, group, epoch, serial + 1, planned, missing);
+    }
+
+    /** The rows of a dropped collection can be in the dead space of any pack. */
+    private boolean dropsCollection(List<SnapshotFile> snapshot) {
+        Set<String> kept = snapshot.stream().map(UploadPlan::directory).collect(Collectors.toSet());
+        return files.stream()
+                .map(each -> directory(each.file()))
+                .anyMatch(each -> each.startsWith("collections/") && !kept.contains(each));
+    }
+
+    private static String directory(SnapshotFile file) {
+        return file.path().substring(0, file.path().lastIndexOf('/') + 1);
+    }
+
+    /** Returns the plan after the store has confirmed the PUTs of objects. */
+    public UploadPlan uploaded(Set<String> keys) {
         var missing = new HashSet<>(missingKeys);
-        missing.remove(file.key());
+        missing.removeAll(keys);
         return new UploadPlan(cluster, group, epoch, serial, files, missing);
     }
 
@@ -106,9 +167,7 @@ public final class UploadPlan {
      * restore reports them as lost. The result must not be used for {@link #next}.
      */
     public UploadPlan omitting(Set<String> keys) {
-        var missing = new HashSet<>(missingKeys);
-        missing.removeAll(keys);
-        return new UploadPlan(cluster, group, epoch, serial, files, missing);
+        return uploaded(keys);
     }
 
     public Epoch epoch() {
@@ -120,9 +179,26 @@ public final class UploadPlan {
         return files;
     }
 
-    /** Returns the files to upload, in the order of the snapshot. */
-    public List<ManifestFile> missing() {
-        return files.stream().filter(file -> missingKeys.contains(file.key())).toList();
+    /**
+     * Returns the objects to upload. The catalog is last, because an interrupted upload that has
+     * stored it prevents an {@link EpochHandover}.
+     */
+    public List<PlannedObject> missing() {
+        List<ManifestFile> missing =
+                files.stream()
+                        .filter(file -> missingKeys.contains(file.key()))
+                        .sorted(
+                                Comparator.comparing(ManifestFile::isCatalog)
+                                        .thenComparingLong(ManifestFile::offset))
+                        .toList();
+        return StoredManifest.byObject(missing).stream()
+                .map(
+                        object ->
+                                new PlannedObject(
+                                        object.getFirst().key(),
+                                        object.getFirst().objectBytes(),
+                                        object.stream().map(ManifestFile::file).toList()))
+                .toList();
     }
 
     /**

@@ -93,6 +93,33 @@ class ObjectCodecTest {
     }
 
     @Test
+    void aManifestWithAPackHasVersionTwo() {
+        byte[] bytes =
+                object(
+                        "LYNSEMAN",
+                        2,
+                        "c",
+                        "g",
+                        2L,
+                        3L,
+                        4L,
+                        5L,
+                        6L,
+                        1,
+                        "catalog",
+                        8L,
+                        7L,
+                        9,
+                        FILE_KEY,
+                        12L,
+                        20L,
+                        0);
+        StoredManifest manifest = StoredManifest.decode(bytes, "key");
+        assertThat(manifest.files()).containsExactly(new ManifestFile(FILE, FILE_KEY, 12, 20));
+        assertThat(manifest.encode()).isEqualTo(bytes);
+    }
+
+    @Test
     void aStandaloneBackupHasNoImage() {
         var backup = new StoredBackup("c", "n", Instant.now(), null, List.of(MANIFEST));
         assertThat(StoredBackup.decode(backup.encode(), "key")).isEqualTo(backup);
@@ -137,7 +164,7 @@ class ObjectCodecTest {
 
     @Test
     void aNewerVersionIsNotReportedAsCorruption() {
-        assertRejected(object("LYNSEMAN", 2), StoreFailure.MISCONFIGURED);
+        assertRejected(object("LYNSEMAN", 3), StoreFailure.MISCONFIGURED);
     }
 
     private static void assertRejected(byte[] bytes, StoreFailure expected) {

@@ -10,18 +10,23 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey.FileKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.PackPolicy.FileKind;
+import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 class UploadPlanTest {
     private static final UploadPlan START =
@@ -61,10 +66,14 @@ class UploadPlanTest {
         UploadPlan plan = START;
         var written = new ArrayList<String>();
         for (String attempt : attempts) {
-            plan = plan.next(Arrays.stream(attempt.split(" ")).map(UploadPlanTest::file).toList());
-            for (ManifestFile file : plan.missing()) {
-                written.add(file.key());
-                if (!attempt.contains(file.file().path() + "!")) plan = plan.uploaded(file);
+            plan =
+                    plan.next(
+                            Arrays.stream(attempt.split(" ")).map(UploadPlanTest::file).toList(),
+                            PackPolicy.NO_PACKS);
+            for (PlannedObject object : plan.missing()) {
+                written.add(object.key());
+                if (!attempt.contains(object.files().getFirst().path() + "!"))
+                    plan = plan.uploaded(Set.of(object.key()));
             }
         }
         StoredManifest manifest = plan.manifest(new Lsn(1), Instant.EPOCH, 0, List.of());
@@ -77,9 +86,46 @@ class UploadPlanTest {
 
     @Test
     void refusesAManifestWhileAFileIsMissing() {
-        UploadPlan plan = START.next(List.of(file("a")));
+        UploadPlan plan = START.next(List.of(file("a")), PackPolicy.NO_PACKS);
         assertThatThrownBy(() -> plan.manifest(new Lsn(1), Instant.EPOCH, 0, List.of()))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EVENTS, 1", "ROWS, 2"})
+    void packsAndTheirDeadSpaceStayBounded(FileKind kind, int storedPerLiveByteMax) {
+        var random = new Random(1);
+        var files = new ArrayList<SnapshotFile>();
+        UploadPlan plan = START;
+        for (int round = 0; round < 60; round++) {
+            if (round % 20 > 14) files.removeIf(_ -> random.nextInt(4) == 0);
+            for (int i = 0; i < 30; i++)
+                files.add(new SnapshotFile(round + "." + i, random.nextInt(4000), 0, 0));
+            plan = plan.next(files, new PackPolicy(_ -> kind));
+            assertThat(plan.missing()).hasSizeBetween(1, 2);
+            plan = complete(plan);
+            StoredManifest manifest = plan.manifest(new Lsn(1), Instant.EPOCH, 0, List.of());
+            long live = files.stream().mapToLong(SnapshotFile::bytes).sum();
+            assertThat(manifest.bytes()).isBetween(live, live * storedPerLiveByteMax);
+            assertThat(manifest.objects()).hasSizeLessThanOrEqualTo(PackPolicy.SMALL_PACKS_MAX + 2);
+        }
+    }
+
+    @Test
+    void aDroppedCollectionLeavesNoDeadSpace() {
+        var policy = new PackPolicy(_ -> FileKind.ROWS);
+        var kept = new SnapshotFile("collections/1/a", 100, 0, 0);
+        UploadPlan plan = START;
+        for (String path : List.of("collections/2/a", "collections/2/b"))
+            plan = complete(plan.next(List.of(kept, new SnapshotFile(path, 1, 0, 0)), policy));
+        assertThat(plan.files().getFirst().objectBytes()).isEqualTo(101);
+        assertThat(plan.next(List.of(kept), policy).files().getFirst().objectBytes())
+                .isEqualTo(100);
+    }
+
+    private static UploadPlan complete(UploadPlan plan) {
+        return plan.uploaded(
+                plan.missing().stream().map(PlannedObject::key).collect(Collectors.toSet()));
     }
 
     private static SnapshotFile file(String text) {

@@ -4,8 +4,6 @@ import io.lynse.files.DurableFiles;
 import io.lynse.files.FileTrees;
 import io.lynse.storage.dataset.CheckpointFile;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -15,11 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -31,7 +30,8 @@ import java.util.stream.Stream;
  * name is complete and verified. A partial file is named {@code NAME.LENGTH.CHECKSUM.part}.
  *
  * <p>Name, length and checksum identify a file's contents, so data from any earlier attempt is
- * reused instead of fetched again. This class is not thread-safe, except for the progress counters.
+ * reused instead of fetched again. Different files can be appended concurrently. Otherwise, only
+ * the progress counters are thread-safe.
  */
 public final class IncomingFiles implements AutoCloseable {
 
@@ -58,8 +58,8 @@ public final class IncomingFiles implements AutoCloseable {
 
     private final Path stagingDirectory;
     private CheckpointManifest manifest;
-    private final BitSet complete = new BitSet();
-    private @Nullable PartialFile open;
+    private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, PartialFile> open = new ConcurrentHashMap<>();
     private final AtomicLong bytesDone = new AtomicLong();
     private volatile long bytesTotal;
 
@@ -100,7 +100,7 @@ public final class IncomingFiles implements AutoCloseable {
      */
     public void begin(CheckpointManifest newManifest) {
         try {
-            closePart();
+            closeParts();
             manifest = newManifest;
             complete.clear();
             bytesTotal = newManifest.bytes();
@@ -142,7 +142,7 @@ public final class IncomingFiles implements AutoCloseable {
         if (Files.exists(target)
                 && Files.size(target) == expected.bytes()
                 && checksumOf(expected, target, progress).matches()) {
-            complete.set(file);
+            complete.add(file);
             Files.deleteIfExists(partialPath(expected));
             return;
         }
@@ -153,20 +153,20 @@ public final class IncomingFiles implements AutoCloseable {
         long received = part.checksum.bytes();
         // The file is empty, or was fully received before a crash.
         if (received >= expected.bytes()) finishFile(part, expected);
-        closePart();
+        closeParts();
     }
 
     /** Returns the ranges that still have to be fetched, in manifest order. */
     public List<MissingRange> missing() {
         try {
             var missing = new ArrayList<MissingRange>();
-            for (int file = complete.nextClearBit(0);
-                    file < manifest.files().size();
-                    file = complete.nextClearBit(file + 1)) {
+            for (int file = 0; file < manifest.files().size(); file++) {
+                if (complete.contains(file)) continue;
+                PartialFile part = open.get(file);
                 CheckpointFile expected = manifest.files().get(file);
                 long received =
-                        open != null && open.file == file
-                                ? open.checksum.bytes()
+                        part != null
+                                ? part.checksum.bytes()
                                 : Files.exists(partialPath(expected))
                                         ? Files.size(partialPath(expected))
                                         : 0;
@@ -187,7 +187,7 @@ public final class IncomingFiles implements AutoCloseable {
      * @throws UncheckedIOException on an I/O error
      */
     public AppendResult append(int file, long offset, ByteBuffer chunk) {
-        if (file < 0 || file >= manifest.files().size() || complete.get(file)) {
+        if (file < 0 || file >= manifest.files().size() || complete.contains(file)) {
             throw new IllegalArgumentException(
                     "file " + file + " is already complete or not in the manifest");
         }
@@ -224,14 +224,15 @@ public final class IncomingFiles implements AutoCloseable {
     private AppendResult finishFile(PartialFile part, CheckpointFile expected) throws IOException {
         boolean matches = part.checksum.matches();
         if (matches) part.out.force(true);
-        closePart();
+        open.remove(part.file);
+        part.out.close();
         if (!matches) {
             Files.delete(partialPath(expected));
             bytesDone.addAndGet(-part.checksum.bytes());
             return AppendResult.CORRUPT;
         }
         Files.move(partialPath(expected), finalPath(expected), StandardCopyOption.ATOMIC_MOVE);
-        complete.set(part.file);
+        complete.add(part.file);
         return AppendResult.COMPLETE;
     }
 
@@ -242,7 +243,7 @@ public final class IncomingFiles implements AutoCloseable {
      * @throws IllegalStateException if a file is incomplete
      */
     public void sync() {
-        if (complete.cardinality() < manifest.files().size()) {
+        if (complete.size() < manifest.files().size()) {
             throw new IllegalStateException("some snapshot files are incomplete");
         }
         try {
@@ -255,18 +256,18 @@ public final class IncomingFiles implements AutoCloseable {
     /** Deletes all staged files. This object must not be used afterwards. */
     public void discard() {
         try {
-            closePart();
+            closeParts();
             FileTrees.delete(stagingDirectory);
         } catch (IOException failure) {
             throw ioFailure(failure);
         }
     }
 
-    /** Closes the open file. The staged files are kept, so that a later attempt can resume. */
+    /** Closes the open files. The staged files are kept, so that a later attempt can resume. */
     @Override
     public void close() {
         try {
-            closePart();
+            closeParts();
         } catch (IOException failure) {
             throw ioFailure(failure);
         }
@@ -274,24 +275,27 @@ public final class IncomingFiles implements AutoCloseable {
 
     private PartialFile openPartial(int file, CheckpointFile expected, LongConsumer progress)
             throws IOException {
-        if (open != null && open.file == file) return open;
-        closePart();
+        PartialFile known = open.get(file);
+        if (known != null) return known;
         Path part = partialPath(expected);
         FileChecksum checksum =
                 Files.exists(part)
                         ? checksumOf(expected, part, progress)
                         : new FileChecksum(expected);
-        open =
+        var opened =
                 new PartialFile(
                         file,
                         FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                         checksum);
-        return open;
+        open.put(file, opened);
+        return opened;
     }
 
-    private void closePart() throws IOException {
-        if (open != null) open.out.close();
-        open = null;
+    private void closeParts() throws IOException {
+        for (PartialFile part : open.values()) {
+            open.remove(part.file);
+            part.out.close();
+        }
     }
 
     private static Path parent(Path path) {

@@ -44,7 +44,7 @@ import java.util.function.LongSupplier;
  * caller passes the source's manifest to {@link #begin}, appends the {@link #missing} ranges, calls
  * {@link #verify}, and then {@linkplain io.lynse.storage.LocalReplica#install installs} the
  * snapshot. A directory has at most one receiver at a time. Not thread-safe, except for the
- * progress counters.
+ * progress counters and for appends to different files.
  */
 public final class SnapshotReceiver implements AutoCloseable {
 

@@ -5,6 +5,9 @@ import static io.lynse.tests.backup.BackupClient.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
@@ -231,7 +234,14 @@ class RestoreMistakesE2E {
             load(new BackupClient(node.api()));
         }
         corrupt(find(store, "/blocks/.*seg").getFirst());
-        for (Path file : find(store, "/files/.*(segments_.*|wal)")) Files.delete(file);
+        var reader = new BucketReader(new DirectoryObjectStore(store));
+        for (ManifestFile file :
+                reader.restorePoint(reader.clusterIds().getFirst(), BucketLayout.STANDALONE_GROUP)
+                        .orElseThrow()
+                        .files()) {
+            if (file.file().path().matches(".*(segments_.*|wal)"))
+                Files.deleteIfExists(store.resolve(file.key()));
+        }
         try (Node node = standalone("restored", FROM_BUCKET, ACCEPT).start().awaitReady()) {
             var client = new BackupClient(node.api());
             assertHasAllButTheListedEvents(node);

@@ -25,8 +25,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests the uploads of complete nodes and coordinators, and the status that reports them. */
 class UploadLayoutsIT {
@@ -92,6 +94,19 @@ class UploadLayoutsIT {
                     .isEqualTo(409);
             assertThat(api.post("/cluster/resume-uploads", Map.of("group", "none")).status())
                     .isEqualTo(404);
+
+            // The coordinator's probes enable packs.
+            var ids = new AtomicInteger();
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            () -> {
+                                var row = new HashMap<String, Object>(ROWS);
+                                row.put("ids", List.of(ids.incrementAndGet()));
+                                row.put("vectors", List.of(List.of(1, 2)));
+                                api.call("/add", row);
+                                api.call("/checkpoint", ROWS);
+                                return latestState().manifests().getFirst().hasPacks();
+                            });
         }
     }
 

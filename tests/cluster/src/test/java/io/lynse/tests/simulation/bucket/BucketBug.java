@@ -6,6 +6,7 @@ import io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.policy.EpochHandover;
 import io.lynse.objectstore.policy.GarbageScan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -60,5 +61,15 @@ public class BucketBug extends PlantedBug {
         var garbage = new ArrayList<ObjectInfo>();
         GarbageScan.find(store, cluster, now, grace, garbage::addAll);
         return garbage;
+    }
+
+    /** Returns whether a new primary that has stored its claim reuses a manifest's files. */
+    public boolean inherits(StoredManifest previous, ObjectStore store) {
+        return EpochHandover.isFinal(store, previous);
+    }
+
+    /** Returns whether a primary discards its manifest because of a successor's claim. */
+    public boolean isFenced(StoredManifest own, ObjectStore store) {
+        return EpochHandover.laterClaim(store, own.cluster(), own.group(), own.epoch()).isPresent();
     }
 }

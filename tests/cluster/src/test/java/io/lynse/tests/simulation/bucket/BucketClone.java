@@ -7,14 +7,14 @@ import io.lynse.objectstore.claim.ClaimPolicy.Claim;
 import io.lynse.objectstore.claim.ClaimPolicy.ClaimDecision;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.policy.UploadPlan;
+import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.Violation;
 import io.lynse.tests.simulation.World;
 
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 
 /**
  * The claim of the data directory of one group, and the clones that an operator starts from it. A
@@ -94,11 +94,10 @@ final class BucketClone {
         Epoch epoch = simulation.reader.highestEpoch(original.cluster, original.id).next();
         UploadPlan plan =
                 UploadPlan.start(original.cluster, original.id, epoch)
-                        .next(contents.snapshotFiles());
-        for (ManifestFile file : plan.missing()) {
-            simulation.bucket.putNow(
-                    file.key(), Objects.requireNonNull(contents.files().get(file.file().path())));
-            plan = plan.uploaded(file);
+                        .next(contents.snapshotFiles(), GroupContents.PACKS);
+        for (PlannedObject object : plan.missing()) {
+            simulation.bucket.putNow(object.key(), contents.content(object));
+            plan = plan.uploaded(Set.of(object.key()));
         }
         StoredManifest manifest =
                 plan.manifest(

@@ -12,6 +12,7 @@ import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ReferencedObject;
+import io.lynse.objectstore.policy.EpochHandover;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.tests.simulation.Violation;
@@ -39,6 +40,7 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     private static final String NO_HISTORY_IGNORED =
             "a restore of the newest state ignores no history";
+    private static final String STAYS_DROPPED = "a dropped file is never referenced again";
     private static final String NO_CLONE = "no clone replaces a restore point";
     private static final String LOSSES_LISTED = "a restore lists exactly the lost objects";
 
@@ -54,6 +56,7 @@ final class BucketOracle implements SimBucket.BucketListener {
     private final Set<String> excusedKeys = new HashSet<>();
     long manifests;
     long backups;
+    long inheritedFiles;
 
     BucketOracle(BucketSimulation simulation) {
         this.simulation = simulation;
@@ -118,12 +121,25 @@ final class BucketOracle implements SimBucket.BucketListener {
                                         previous.key(),
                                         previous.lsn()));
             }
+            checkReuse(previous, current);
             retainedUntil.put(previous.key(), simulation.world.now() + BucketSimulation.GRACE);
         }
         restore(current);
         retainedUntil.put(current.key(), Long.MAX_VALUE);
         references.put(current.key(), keys(current));
         if (group.cluster.equals(BucketSimulation.SUCCESSOR)) checkHistories();
+    }
+
+    /** A violation loses data only after a rare delay, so it is checked directly. */
+    private void checkReuse(StoredManifest previous, StoredManifest current) {
+        if (current.epoch().equals(previous.epoch())) return;
+        String own = BucketLayout.epochPrefix(current.cluster(), current.group(), current.epoch());
+        for (ManifestFile file : current.files()) {
+            if (file.key().startsWith(own)) continue;
+            inheritedFiles++;
+            if (!previous.files().contains(file))
+                throw new Violation(STAYS_DROPPED, current.key() + " has " + file.key());
+        }
     }
 
     /** Checks that every cluster with uploaded writes of its own is among the choices. */
@@ -193,7 +209,11 @@ final class BucketOracle implements SimBucket.BucketListener {
         var lostBlocks = new HashSet<Long>();
         try {
             for (ManifestFile file : manifest.files()) {
-                List<Long> numbers = read(file.key());
+                List<Long> numbers =
+                        read(file.key())
+                                .subList(
+                                        (int) file.offset() / Long.BYTES,
+                                        (int) (file.offset() + file.file().bytes()) / Long.BYTES);
                 if (file.file().path().equals(GroupContents.CATALOG)) {
                     contents = committed.get(numbers.getFirst());
                 } else if (file.file().path().startsWith(GroupContents.STREAMS)) {
@@ -251,6 +271,13 @@ final class BucketOracle implements SimBucket.BucketListener {
         }
         var needed = new HashSet<String>();
         restorePoints.values().forEach(manifest -> needed.add(manifest.key()));
+        restorePoints
+                .values()
+                .forEach(
+                        last ->
+                                needed.add(
+                                        EpochHandover.claimKey(
+                                                last.cluster(), last.group(), last.epoch())));
         references.values().forEach(needed::addAll);
         for (ObjectInfo info : simulation.store.list("")) {
             if (BucketLayout.parse(info.key()).orElse(null) instanceof GroupKey key

@@ -4,9 +4,10 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.policy.EpochHandover;
 import io.lynse.objectstore.policy.UploadPlan;
+import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.World;
 import io.lynse.tests.simulation.bucket.GroupContents.SimBlock;
@@ -14,8 +15,6 @@ import io.lynse.tests.simulation.bucket.GroupContents.SimBlock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /** The checkpoint and block uploads of one primary. The primary does not notice its deposition. */
@@ -75,25 +74,45 @@ final class BucketPrimary {
             later(this::uploadCheckpoint);
             return;
         }
-        Map<String, byte[]> contents = applied.files();
-        plan = plan.next(applied.snapshotFiles());
-        uploadNextFile(applied, contents);
+        GroupContents snapshot = applied;
+        StoredManifest previous =
+                plan.hasStarted()
+                        ? null
+                        : simulation.reader.restorePoint(group.cluster, group.id).orElse(null);
+        if (previous == null || previous.epoch().compareTo(epoch()) >= 0) {
+            startAttempt(snapshot);
+            return;
+        }
+        put(
+                EpochHandover.claimKey(group.cluster, group.id, epoch()),
+                new byte[1],
+                this::uploadCheckpoint,
+                () -> {
+                    if (simulation.bug.inherits(previous, simulation.store))
+                        plan = plan.inheriting(previous);
+                    startAttempt(snapshot);
+                });
     }
 
-    private void uploadNextFile(GroupContents snapshot, Map<String, byte[]> contents) {
-        List<ManifestFile> missing = plan.missing();
+    private void startAttempt(GroupContents snapshot) {
+        plan = plan.next(snapshot.snapshotFiles(), GroupContents.PACKS);
+        uploadNextObject(snapshot);
+    }
+
+    private void uploadNextObject(GroupContents snapshot) {
+        List<PlannedObject> missing = plan.missing();
         if (missing.isEmpty()) {
             publish(snapshot);
             return;
         }
-        ManifestFile file = missing.getFirst();
+        PlannedObject object = missing.getFirst();
         put(
-                file.key(),
-                Objects.requireNonNull(contents.get(file.file().path())),
+                object.key(),
+                snapshot.content(object),
                 this::uploadCheckpoint,
                 () -> {
-                    plan = plan.uploaded(file);
-                    uploadNextFile(snapshot, contents);
+                    plan = plan.uploaded(Set.of(object.key()));
+                    uploadNextObject(snapshot);
                 });
     }
 
@@ -104,7 +123,8 @@ final class BucketPrimary {
                         simulation.bucket.now(),
                         snapshot.lastSequence(),
                         snapshot.manifestBlocks());
-        if (!simulation.bug.publishes(own, simulation.store)) {
+        if (simulation.bug.isFenced(own, simulation.store)
+                || !simulation.bug.publishes(own, simulation.store)) {
             later(this::uploadCheckpoint);
             return;
         }

@@ -57,6 +57,7 @@ class BucketSimulationPropertyTest {
         totals.merge("restore points", run.oracle.manifests, Long::sum);
         totals.merge("manifests of deposed primaries", run.deposedUploads, Long::sum);
         totals.merge("backups", run.oracle.backups, Long::sum);
+        totals.merge("files reused by a later epoch", run.oracle.inheritedFiles, Long::sum);
         totals.merge("drills", run.drills, Long::sum);
         totals.merge("clones", run.clone.starts, Long::sum);
         totals.merge("lost blocks", run.lostBlocks, Long::sum);

@@ -3,12 +3,16 @@ package io.lynse.tests.simulation.bucket;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
 import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.PackPolicy;
+import io.lynse.objectstore.policy.PackPolicy.FileKind;
+import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.zip.CRC32;
 
 /**
@@ -21,6 +25,9 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
     static final GroupContents EMPTY = new GroupContents(0, 0, 0, List.of());
     static final String CATALOG = "catalog";
     static final String STREAMS = "collections/9/";
+    static final PackPolicy PACKS =
+            new PackPolicy(
+                    file -> file.path().startsWith(STREAMS) ? FileKind.EVENTS : FileKind.ROWS);
     private static final int BLOCK_EVENTS = 4;
 
     /**
@@ -78,10 +85,19 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
         files.put(CATALOG, encode(List.of(id)));
         // This file returns to earlier contents, so an upload could reuse a dropped key.
         files.put("collections/1/vectors", encode(List.of(lsn / 16 % 2)));
+        // This file outlives the other one, which leaves dead space in their pack.
+        files.put("collections/1/ids", encode(List.of(lsn / 48)));
         for (SimBlock block : blocks) {
             if (block.isLocal()) files.put(STREAMS + block.identity(), encode(block.events()));
         }
         return files;
+    }
+
+    byte[] content(PlannedObject object) {
+        Map<String, byte[]> files = files();
+        ByteBuffer content = ByteBuffer.allocate((int) object.bytes());
+        object.files().forEach(file -> content.put(Objects.requireNonNull(files.get(file.path()))));
+        return content.array();
     }
 
     List<SnapshotFile> snapshotFiles() {

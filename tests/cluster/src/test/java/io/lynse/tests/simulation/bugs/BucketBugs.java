@@ -27,7 +27,7 @@ final class BucketBugs {
     private BucketBugs() {}
 
     /** A primary publishes its manifest on top of the restore point, whatever its own epoch is. */
-    static final class UnfencedPublish extends BucketBug {
+    static final class UnfencedPublish extends PublishDespiteClaim {
         @Override
         public StoredManifest published(StoredManifest own, BucketReader reader) {
             StoredManifest current = reader.restorePoint(own.cluster(), own.group()).orElse(own);
@@ -62,7 +62,7 @@ final class BucketBugs {
     }
 
     /** A deposed primary deletes the files of later epochs, because its manifest lacks them. */
-    static final class DeposedPrimarySweeps extends BucketBug {
+    static final class DeposedPrimarySweeps extends PublishDespiteClaim {
         @Override
         public List<ObjectInfo> deletedByPrimary(StoredManifest own, ObjectStore store) {
             return store.list(BucketLayout.groupPrefix(own.cluster(), own.group())).stream()
@@ -137,6 +137,22 @@ final class BucketBugs {
         @Override
         public boolean publishes(StoredManifest manifest, ObjectStore store) {
             return LostObjects.find(store, manifest).isEmpty();
+        }
+    }
+
+    /** A new primary reuses files although a manifest of its predecessor can still arrive. */
+    static final class InheritDuringUpload extends BucketBug {
+        @Override
+        public boolean inherits(StoredManifest previous, ObjectStore store) {
+            return !new BucketReader(store).isSuperseded(previous);
+        }
+    }
+
+    /** A deposed primary publishes although its successor may have reused its files. */
+    static class PublishDespiteClaim extends BucketBug {
+        @Override
+        public boolean isFenced(StoredManifest own, ObjectStore store) {
+            return false;
         }
     }
 }

@@ -121,6 +121,8 @@ final class PlantedBugs {
         ALL.put("drillSupersedesSource", BucketBugs.DrillSupersedesSource::new);
         ALL.put("cloneKeepsClaim", BucketBugs.CloneKeepsClaim::new);
         ALL.put("lostObjectStopsUploads", BucketBugs.LostObjectStopsUploads::new);
+        ALL.put("inheritDuringUpload", BucketBugs.InheritDuringUpload::new);
+        ALL.put("publishDespiteClaim", BucketBugs.PublishDespiteClaim::new);
         ALL.put("sourceNotSealed", ReshardBugs.SourceNotSealed::new);
         ALL.put("noDrain", ReshardBugs.NoDrain::new);
         ALL.put("accessNotFenced", ReshardBugs.AccessNotFenced::new);

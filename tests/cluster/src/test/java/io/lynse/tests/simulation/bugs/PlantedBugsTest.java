@@ -143,20 +143,23 @@ class PlantedBugsTest {
                             "every event is in exactly one readable block"),
                     arguments(
                             "deposedPrimarySweeps",
-                            2,
+                            1,
                             "a retained manifest restores to a committed state"),
                     arguments(
                             "sweepWithoutGrace",
                             1,
                             "a retained manifest restores to a committed state"),
-                    arguments(
-                            "sweepIgnoresSuccessor", 21, "a backup restores to a committed state"),
+                    arguments("sweepIgnoresSuccessor", 6, "a backup restores to a committed state"),
                     arguments(
                             "drillSupersedesSource",
-                            7,
+                            43,
                             "a restore of the newest state ignores no history"),
                     arguments("cloneKeepsClaim", 4, "no clone replaces a restore point"),
-                    arguments("lostObjectStopsUploads", 6, "uploads and sweeps catch up"),
+                    arguments("lostObjectStopsUploads", 1, "uploads and sweeps catch up"),
+                    arguments(
+                            "inheritDuringUpload", 739, "a dropped file is never referenced again"),
+                    arguments(
+                            "publishDespiteClaim", 12, "a dropped file is never referenced again"),
                     arguments("sourceNotSealed", 1, "no write is lost"),
                     arguments("noDrain", 1, "the checksums of both generations match"),
                     arguments("accessNotFenced", 27, "no write is lost"),

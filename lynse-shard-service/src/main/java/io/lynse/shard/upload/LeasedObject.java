@@ -1,0 +1,79 @@
+package io.lynse.shard.upload;
+
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
+import io.lynse.objectstore.store.ObjectStore.ObjectContent;
+import io.lynse.storage.snapshot.SnapshotLease;
+
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Enumeration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The files of one planned object as the content of an upload. It reads one file at a time. */
+final class LeasedObject implements ObjectContent {
+    private final List<SnapshotFile> files;
+    private final List<LeasedFile> contents;
+
+    /**
+     * @param indexes the result of {@link #indexes} for the lease
+     */
+    LeasedObject(SnapshotLease lease, Map<SnapshotFile, Integer> indexes, PlannedObject object) {
+        files = object.files();
+        contents =
+                files.stream()
+                        .map(
+                                file ->
+                                        new LeasedFile(
+                                                lease, Objects.requireNonNull(indexes.get(file))))
+                        .toList();
+    }
+
+    /** Returns the files of a lease in their order, each with its index. */
+    static Map<SnapshotFile, Integer> indexes(SnapshotLease lease) {
+        var indexes = new LinkedHashMap<SnapshotFile, Integer>();
+        lease.manifest()
+                .files()
+                .forEach(file -> indexes.put(ManifestPublisher.file(file), indexes.size()));
+        return indexes;
+    }
+
+    /** Returns the corrupt or unreadable log segment that has failed the upload, if any. */
+    Optional<SnapshotFile> corruptSegment() {
+        return IntStream.range(0, files.size())
+                .filter(i -> contents.get(i).isCorruptSegment())
+                .mapToObj(files::get)
+                .findFirst();
+    }
+
+    /** Throws the local failure, if there was one. */
+    void rethrowFailure() {
+        contents.forEach(LeasedFile::rethrowFailure);
+    }
+
+    @Override
+    public InputStream open(long offset) {
+        return new SequenceInputStream(
+                new Enumeration<InputStream>() {
+                    private int next;
+                    private long start;
+
+                    @Override
+                    public boolean hasMoreElements() {
+                        return next < files.size();
+                    }
+
+                    @Override
+                    public InputStream nextElement() {
+                        long from = Math.max(0, offset - start);
+                        start += files.get(next).bytes();
+                        return contents.get(next++).open(from);
+                    }
+                });
+    }
+}
