@@ -61,6 +61,7 @@ public final class CheckpointUploader implements AutoCloseable {
 
     private final @Nullable ObjectStore store;
     private final Duration interval;
+private final Duration grace;
     private final UploadSource source;
     private final IntSupplier pendingBlocks;
     private final TaskGroup timer;
@@ -76,7 +77,8 @@ public final class CheckpointUploader implements AutoCloseable {
             UploadResources resources, UploadSource source, IntSupplier pendingBlocks) {
         this.store = resources.store.store().orElse(null);
         this.interval = resources.store.uploadInterval();
-        this.source = source;
+        this.grace = resources.store.gracePeriod();
+this.source = source;
         this.pendingBlocks = pendingBlocks;
         this.timer = resources.timer.newGroup();
         this.uploads = resources.uploads.newGroup();
@@ -253,7 +255,7 @@ public final class CheckpointUploader implements AutoCloseable {
             current =
                     new Term(
                             target,
-                            new ManifestPublisher(store, source, target),
+                            new ManifestPublisher(store, source, target, grace),
                             new UploadSchedule(interval, System.nanoTime()));
             term = current;
         }

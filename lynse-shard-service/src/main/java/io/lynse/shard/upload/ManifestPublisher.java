@@ -1,5 +1,6 @@
 package io.lynse.shard.upload;
 
+import java.time.Duration;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
@@ -54,6 +55,7 @@ final class ManifestPublisher {
     private final BucketReader bucket;
     private final UploadSource source;
     private final UploadTarget target;
+private final SpaceReclaimer reclaimer;
     private volatile @Nullable UploadPlan plan; // Null until an inspection has succeeded.
     private @Nullable String aheadKey;
     private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
@@ -64,11 +66,12 @@ final class ManifestPublisher {
     private volatile String losses = "";
     private volatile boolean replacementAllowed;
 
-    ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target) {
+    ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target, Duration grace) {
         this.store = store;
         this.bucket = new BucketReader(store);
         this.source = source;
         this.target = target;
+reclaimer = new SpaceReclaimer(store, source, grace);
     }
 
     /** Returns the target with its upload epoch, once publishing is allowed. Thread-safe. */
@@ -229,6 +232,28 @@ final class ManifestPublisher {
      * or a corrupt log segment does not fail the upload; see {@link #losses}.
      */
     StoredManifest publish() {
+try {
+StoredManifest manifest = uploadCheckpoint();
+reclaimer.onUploaded();
+return manifest;
+} catch (ObjectStoreException failed) { throw reclaimSpace(failed); }
+}
+
+/** Frees the space of dropped data, because the store may be full. Returns the error to report. */
+private ObjectStoreException reclaimSpace(ObjectStoreException failed) {
+if (store.readOnlyReason().isPresent()) return failed;
+Set<String> planned = plan().files().stream().map(ManifestFile::key).collect(Collectors.toSet());
+Runnable requireWriter = () -> { source.requireTarget(target); requireSoleWriter(); };
+try {
+boolean deleted = reclaimer.onUploadFailed(confirmedTarget().orElseThrow(), planned, requireWriter);
+if (deleted && restorePoint != null) findLosses(restorePoint);
+return failed;
+} catch (ObjectStoreException | LynseException refused) {
+return new ObjectStoreException(failed.failure(), "dropped data cannot be deleted: " + refused.getMessage() + ". " + failed.getMessage(), failed);
+}
+}
+
+private StoredManifest uploadCheckpoint() {
         source.requireIntact();
         Instant completeUntil = Instant.now();
         source.requireTarget(target);

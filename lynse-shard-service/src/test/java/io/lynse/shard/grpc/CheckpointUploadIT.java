@@ -1,5 +1,9 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.restore.RestoreSources;
+import io.lynse.wire.v1.DropCollection;
+import io.lynse.wire.v1.EntryType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -479,7 +483,32 @@ class CheckpointUploadIT extends PromotedShard {
         }
     }
 
-    @Test
+    @Test void droppingACollectionFreesAStoreThatRefusesEveryPut() throws IOException {
+write(1);
+uploadNow();
+StoredManifest before = restorePoint();
+store.beforePut = CheckpointUploadIT::fail;
+write(1);
+restartInEpoch(2);
+failThreeUploads();
+assertRestorePointIsComplete();
+
+shard.write(2, EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(COLLECTION).build());
+failThreeUploads();
+
+assertThat(before.files()).allSatisfy(file -> assertThat(store.list(file.key()).isEmpty()).isEqualTo(file.file().path().startsWith("collections/7/")));
+var sources = new RestoreSources(store);
+var state = new StoredBackup(CLUSTER, "b", Instant.EPOCH, null, List.of(restorePoint()));
+assertThatThrownBy(() -> sources.requireComplete(state)).isInstanceOf(ObjectStoreException.class);
+
+store.beforePut = _ -> {};
+uploadNow();
+assertRestorePointIsComplete();
+}
+
+private void failThreeUploads() { for (int i = 0; i < 3; i++) assertUploadFails(LynseError.Unavailable.class, "injected"); }
+
+@Test
     void aNodeWithoutAStoreRejectsTheCall() {
         var request = UploadCheckpointRequest.newBuilder().setFence(RunningShard.fence(1)).build();
         assertRejectedWith(LynseError.Conflict.class, () -> shard.stub().uploadCheckpoint(request));

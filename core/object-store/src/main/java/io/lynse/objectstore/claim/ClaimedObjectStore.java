@@ -1,7 +1,9 @@
 package io.lynse.objectstore.claim;
 
+import java.util.HashSet;
 import io.lynse.files.PrivateFiles;
 import io.lynse.model.Deadline;
+import io.lynse.objectstore.claim.DirectoryClaim.Renewal;
 import io.lynse.objectstore.layout.BucketKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.store.ForwardingObjectStore;
@@ -99,7 +101,7 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
     }
 
     void renew() {
-        runLogged(() -> claim.verify(null, true));
+        runLogged(() -> claim.verify(null, Renewal.ALWAYS));
     }
 
     private void runLogged(Runnable check) {
@@ -140,31 +142,35 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
 
     private void verifyDeletion(List<String> keys) {
         boolean anyCluster = false;
-        for (String key : keys) {
-            BucketKey parsed = BucketLayout.parse(key).orElse(null);
-            // An operator can delete the backup of another cluster.
-            if (parsed == null || parsed instanceof BucketKey.BackupKey) anyCluster = true;
-            else verifyUnlessRecent(parsed.cluster());
-        }
-        if (anyCluster) verify(null);
-    }
+var clusters = new HashSet<String>();
+for (String key : keys) {
+BucketKey parsed = BucketLayout.parse(key).orElse(null);
+// An operator can delete the backup of another cluster.
+if (parsed == null || parsed instanceof BucketKey.BackupKey) anyCluster = true;
+else clusters.add(parsed.cluster());
+}
+if (needsVerification()) clusters.forEach(each -> claim.verify(each, Renewal.IF_POSSIBLE));
+if (anyCluster) claim.verify(null, Renewal.IF_POSSIBLE);
+}
 
-    private void verifyUnlessRecent(String cluster) {
-        if (verifiedUntil.passed() || claim.problem().isPresent()) verify(cluster);
-    }
+private boolean needsVerification() { return verifiedUntil.passed() || claim.problem().isPresent(); }
 
-    private void verify(@Nullable String cluster) {
-        Deadline until = Deadline.after(VERIFIED_FOR);
-        claim.verify(cluster, false);
-        if (cluster != null) verifiedUntil = until;
-    }
+private void verifyUnlessRecent(String cluster) { if (needsVerification()) verify(cluster); }
 
-    @Override
+private void verify(String cluster) {
+Deadline until = Deadline.after(VERIFIED_FOR);
+claim.verify(cluster, Renewal.ONCE);
+verifiedUntil = until;
+}
+
+@Override
     public Optional<String> readOnlyReason() {
         return claim.problem();
     }
 
-    @Override
+    @Override public void requireOriginalDirectory(String cluster) { claim.requireOriginal(cluster); }
+
+@Override
     public void close() {
         renewals.close();
         store.close();

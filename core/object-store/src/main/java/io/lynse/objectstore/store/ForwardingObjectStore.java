@@ -69,7 +69,9 @@ public abstract class ForwardingObjectStore implements ObjectStore {
         return store.readOnlyReason();
     }
 
-    @Override
+    @Override public void requireOriginalDirectory(String cluster) { store.requireOriginalDirectory(cluster); }
+
+@Override
     public void close() {
         store.close();
     }
