@@ -16,6 +16,7 @@ public final class UploadWire {
                         .setPendingCheckpoints(report.pendingCheckpoints())
                         .setPendingBlocks(report.pendingBlocks())
                         .setLastError(report.lastError())
+                        .setMissingObjects(report.missingObjects())
                         .setClaimRejected(report.claimRejected());
         Duration age = report.restorePointAge();
         if (age != null) message.setRestorePointAgeMillis(age.toMillis());
@@ -31,6 +32,7 @@ public final class UploadWire {
                         ? Duration.ofMillis(message.getRestorePointAgeMillis())
                         : null,
                 message.getLastError(),
-                message.getClaimRejected());
+                message.getClaimRejected(),
+                message.getMissingObjects());
     }
 }

@@ -16,6 +16,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
@@ -52,6 +53,7 @@ final class ClusterDiagnosis {
         problems.addAll(missingPrimaries(seen, nodes));
         missingMembers(seen).ifPresent(problems::add);
         failingUploads(seen).ifPresent(problems::add);
+        missingObjects(seen).ifPresent(problems::add);
         storeSettings(seen).ifPresent(problems::add);
         return HealthReport.of(down, problems);
     }
@@ -162,6 +164,20 @@ final class ClusterDiagnosis {
                 .filter(group -> group.members().size() < size.applyAsInt(group))
                 .map(SeenGroup::id)
                 .toList();
+    }
+
+    private static Optional<HealthProblem> missingObjects(ClusterObservation seen) {
+        var reports = new TreeMap<String, UploadReport>();
+        for (SeenMember member : seen.members()) {
+            UploadReport uploads = member.report().uploads();
+            if (uploads != null && uploads.missingObjects() > 0)
+                reports.put(member.group(), uploads);
+        }
+        int objects = reports.values().stream().mapToInt(UploadReport::missingObjects).sum();
+        List<String> groups = List.copyOf(reports.keySet());
+        return reports.values().stream()
+                .findFirst()
+                .map(first -> StorageProblems.objectsMissing(first.location(), objects, groups));
     }
 
     /** All writers use one store, so their failures are one problem. */

@@ -39,6 +39,7 @@ import java.util.function.Supplier;
  */
 public final class ImageUploader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ImageUploader.class);
+    private static final int UPLOAD_INTERVALS_PER_CHECK = 10;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration COUNTER_INTERVAL_MAX = Duration.ofSeconds(10);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
@@ -49,6 +50,7 @@ public final class ImageUploader implements AutoCloseable {
 
     private final @Nullable ObjectStore store;
     private final Duration counterInterval;
+    private final Duration checkInterval;
     private final MetadataAuthority authority;
     private final Leadership leadership;
     private final Supplier<PrimaryClaims> claims;
@@ -59,6 +61,7 @@ public final class ImageUploader implements AutoCloseable {
     private volatile long upToDateNanos = System.nanoTime();
     private volatile String lastError = "";
 
+    private long checkedNanos = System.nanoTime(); // Guarded by uploadLock.
     private long storedNanos = System.nanoTime(); // Guarded by uploadLock.
 
     public ImageUploader(
@@ -69,6 +72,7 @@ public final class ImageUploader implements AutoCloseable {
         this.store = configured.store().orElse(null);
         this.counterInterval =
                 Collections.min(List.of(configured.uploadInterval(), COUNTER_INTERVAL_MAX));
+        this.checkInterval = configured.uploadInterval().multipliedBy(UPLOAD_INTERVALS_PER_CHECK);
         this.authority = authority;
         this.leadership = leadership;
         this.claims = claims;
@@ -154,6 +158,11 @@ public final class ImageUploader implements AutoCloseable {
         requireValidClaims();
         // A failed PUT may have taken effect, so the store is read again after a failure.
         KnownImage last = lastError.isEmpty() ? knownUnder(lease) : null;
+        if (last != null && hasVanished(target, last.stored())) {
+            log.atWarn().log("the store has lost the cluster image; uploading it again");
+            known = null;
+            last = null;
+        }
         if (last == null) last = readNewest(target, lease);
         long startNanos = System.nanoTime();
         ClusterImage image = ReshardingRules.forRestore(authority.image());
@@ -175,6 +184,13 @@ public final class ImageUploader implements AutoCloseable {
         if (!lastError.isEmpty()) log.atInfo().log("cluster image uploads resumed");
         lastError = "";
         return last.stored();
+    }
+
+    /** Sends at most one request per check interval. */
+    private boolean hasVanished(ObjectStore target, StoredImage image) {
+        if (System.nanoTime() - checkedNanos < checkInterval.toNanos()) return false;
+        checkedNanos = System.nanoTime();
+        return target.list(image.key()).isEmpty();
     }
 
     private @Nullable KnownImage knownUnder(LeaseEpoch lease) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 class ImageUploaderIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -107,6 +108,21 @@ class ImageUploaderIT {
         claims = new PrimaryClaims(true, "a copy");
         assertThatThrownBy(() -> storeNow(authority)).isInstanceOf(LynseException.class);
         assertThat(store.list("")).isEmpty();
+    }
+
+    @Test
+    void aVanishedImageIsUploadedAgain() {
+        var configured =
+                new ConfiguredStore(Optional.of(store), Duration.ofNanos(1), Duration.ZERO, 0);
+        try (var uploader =
+                new ImageUploader(configured, authority, FixedLeadership.alone(), () -> claims)) {
+            String key = uploader.storeNow(Deadline.after(TIMEOUT)).key();
+            store.delete(key);
+
+            uploader.storeNow(Deadline.after(TIMEOUT));
+
+            assertThat(store.list(key)).hasSize(1);
+        }
     }
 
     private long storeNow(InMemoryAuthority source) {

@@ -82,6 +82,11 @@ public record LocalDiagnosis(
         }
         if (uploads != null && uploads.isFailing())
             problems.add(StorageProblems.uploadFailing(uploads, groups()));
+        if (uploads != null && uploads.missingObjects() > 0) {
+            problems.add(
+                    StorageProblems.objectsMissing(
+                            uploads.location(), uploads.missingObjects(), groups()));
+        }
         if (group != null) {
             problems.add(
                     problem(

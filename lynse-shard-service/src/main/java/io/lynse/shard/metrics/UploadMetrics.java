@@ -18,6 +18,12 @@ record UploadMetrics(CheckpointUploader uploader, Tags tags) implements MeterBin
                 .description("checkpoints and sealed log blocks that are not in the object store")
                 .tags(tags)
                 .register(registry);
+        Gauge.builder(
+                        "lynse.restore.point.missing.objects",
+                        () -> uploader.report().map(UploadReport::missingObjects).orElse(0))
+                .description("objects of the restore point that the object store lacks")
+                .tags(tags)
+                .register(registry);
         Gauge.builder("lynse.restore.point.age", this::ageSeconds)
                 .baseUnit("seconds")
                 .description("time since the oldest write that the object store lacks")

@@ -61,7 +61,7 @@ public final class CheckpointUploader implements AutoCloseable {
 
     private final @Nullable ObjectStore store;
     private final Duration interval;
-private final Duration grace;
+    private final Duration grace;
     private final UploadSource source;
     private final IntSupplier pendingBlocks;
     private final TaskGroup timer;
@@ -78,7 +78,7 @@ private final Duration grace;
         this.store = resources.store.store().orElse(null);
         this.interval = resources.store.uploadInterval();
         this.grace = resources.store.gracePeriod();
-this.source = source;
+        this.source = source;
         this.pendingBlocks = pendingBlocks;
         this.timer = resources.timer.newGroup();
         this.uploads = resources.uploads.newGroup();
@@ -229,7 +229,9 @@ this.source = source;
                             : current.schedule
                                     .report(location, blocks, System.nanoTime())
                                     .orError(blockError)
-                                    .withLosses(current.publisher.losses());
+                                    .withLosses(
+                                            current.publisher.missingObjects(),
+                                            current.publisher.losses());
             // A replica also reports its claim, because a failover would suspend the uploads.
             return Optional.of(
                     store.readOnlyReason().map(report::withRejectedClaim).orElse(report));

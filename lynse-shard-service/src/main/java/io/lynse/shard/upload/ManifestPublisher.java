@@ -1,6 +1,5 @@
 package io.lynse.shard.upload;
 
-import java.time.Duration;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
@@ -32,6 +31,7 @@ import io.lynse.streams.segment.SegmentObject;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ManifestPublisher {
     private final BucketReader bucket;
     private final UploadSource source;
     private final UploadTarget target;
-private final SpaceReclaimer reclaimer;
+    private final SpaceReclaimer reclaimer;
     private volatile @Nullable UploadPlan plan; // Null until an inspection has succeeded.
     private @Nullable String aheadKey;
     private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
@@ -64,6 +64,7 @@ private final SpaceReclaimer reclaimer;
     private final Set<SnapshotFile> corruptSegments = ConcurrentHashMap.newKeySet();
     private Set<String> omittedKeys = Set.of(); // The corrupt segments that the last upload lacks.
     private volatile String losses = "";
+    private volatile int missingObjects;
     private volatile boolean replacementAllowed;
 
     ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target, Duration grace) {
@@ -71,7 +72,7 @@ private final SpaceReclaimer reclaimer;
         this.bucket = new BucketReader(store);
         this.source = source;
         this.target = target;
-reclaimer = new SpaceReclaimer(store, source, grace);
+        reclaimer = new SpaceReclaimer(store, source, grace);
     }
 
     /** Returns the target with its upload epoch, once publishing is allowed. Thread-safe. */
@@ -185,6 +186,11 @@ reclaimer = new SpaceReclaimer(store, source, grace);
         return losses;
     }
 
+    /** Returns the number of objects that {@link #losses} describes. Thread-safe. */
+    int missingObjects() {
+        return missingObjects;
+    }
+
     /**
      * Returns whether the store has all files of a manifest. Another upload cannot replace a lost
      * block.
@@ -211,6 +217,7 @@ reclaimer = new SpaceReclaimer(store, source, grace);
 
     private Set<String> findLosses(StoredManifest manifest) {
         List<LostObject> lost = LostObjects.find(store, manifest);
+        missingObjects = lost.size();
         losses =
                 lost.isEmpty()
                         ? ""
@@ -232,28 +239,45 @@ reclaimer = new SpaceReclaimer(store, source, grace);
      * or a corrupt log segment does not fail the upload; see {@link #losses}.
      */
     StoredManifest publish() {
-try {
-StoredManifest manifest = uploadCheckpoint();
-reclaimer.onUploaded();
-return manifest;
-} catch (ObjectStoreException failed) { throw reclaimSpace(failed); }
-}
+        try {
+            StoredManifest manifest = uploadCheckpoint();
+            reclaimer.onUploaded();
+            return manifest;
+        } catch (ObjectStoreException failed) {
+            throw reclaimSpace(failed);
+        }
+    }
 
-/** Frees the space of dropped data, because the store may be full. Returns the error to report. */
-private ObjectStoreException reclaimSpace(ObjectStoreException failed) {
-if (store.readOnlyReason().isPresent()) return failed;
-Set<String> planned = plan().files().stream().map(ManifestFile::key).collect(Collectors.toSet());
-Runnable requireWriter = () -> { source.requireTarget(target); requireSoleWriter(); };
-try {
-boolean deleted = reclaimer.onUploadFailed(confirmedTarget().orElseThrow(), planned, requireWriter);
-if (deleted && restorePoint != null) findLosses(restorePoint);
-return failed;
-} catch (ObjectStoreException | LynseException refused) {
-return new ObjectStoreException(failed.failure(), "dropped data cannot be deleted: " + refused.getMessage() + ". " + failed.getMessage(), failed);
-}
-}
+    /**
+     * Frees the space of dropped data, because the store may be full. Returns the error to report.
+     */
+    private ObjectStoreException reclaimSpace(ObjectStoreException failed) {
+        if (store.readOnlyReason().isPresent()) return failed;
+        Set<String> planned =
+                plan().files().stream().map(ManifestFile::key).collect(Collectors.toSet());
+        Runnable requireWriter =
+                () -> {
+                    source.requireTarget(target);
+                    requireSoleWriter();
+                };
+        try {
+            boolean deleted =
+                    reclaimer.onUploadFailed(
+                            confirmedTarget().orElseThrow(), planned, requireWriter);
+            if (deleted && restorePoint != null) findLosses(restorePoint);
+            return failed;
+        } catch (ObjectStoreException | LynseException refused) {
+            return new ObjectStoreException(
+                    failed.failure(),
+                    "dropped data cannot be deleted: "
+                            + refused.getMessage()
+                            + ". "
+                            + failed.getMessage(),
+                    failed);
+        }
+    }
 
-private StoredManifest uploadCheckpoint() {
+    private StoredManifest uploadCheckpoint() {
         source.requireIntact();
         Instant completeUntil = Instant.now();
         source.requireTarget(target);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.storage.disk.DiskLevel;
+import io.lynse.wire.UploadWire;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,18 @@ class LocalDiagnosisTest {
                                     null),
                             "degraded [critical restart_required, warning upload_failing, info"
                                     + " disk_low]"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    null,
+                                    null,
+                                    null,
+                                    DiskLevel.OK,
+                                    Map.of(),
+                                    false,
+                                    UploadWire.report(
+                                            UploadWire.message(FAILING.withLosses(2, "lost"))),
+                                    null),
+                            "degraded [warning upload_failing, warning objects_missing]"),
                     arguments(
                             new LocalDiagnosis(
                                     null, null, null, DiskLevel.OK, Map.of(), false, null, "50%"),

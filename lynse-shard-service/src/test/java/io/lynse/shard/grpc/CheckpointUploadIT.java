@@ -1,9 +1,5 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.objectstore.layout.StoredBackup;
-import io.lynse.objectstore.restore.RestoreSources;
-import io.lynse.wire.v1.DropCollection;
-import io.lynse.wire.v1.EntryType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,15 +14,19 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.policy.EpochHandover;
+import io.lynse.objectstore.restore.RestoreSources;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.shard.restore.ManifestInstaller;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.shard.upload.UploadResources;
 import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.wire.v1.DropCollection;
+import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MemberRef;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.Replica;
@@ -483,32 +483,46 @@ class CheckpointUploadIT extends PromotedShard {
         }
     }
 
-    @Test void droppingACollectionFreesAStoreThatRefusesEveryPut() throws IOException {
-write(1);
-uploadNow();
-StoredManifest before = restorePoint();
-store.beforePut = CheckpointUploadIT::fail;
-write(1);
-restartInEpoch(2);
-failThreeUploads();
-assertRestorePointIsComplete();
+    @Test
+    void droppingACollectionFreesAStoreThatRefusesEveryPut() throws IOException {
+        write(1);
+        uploadNow();
+        StoredManifest before = restorePoint();
+        store.beforePut = CheckpointUploadIT::fail;
+        write(1);
+        restartInEpoch(2);
+        failThreeUploads();
+        assertRestorePointIsComplete();
 
-shard.write(2, EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(COLLECTION).build());
-failThreeUploads();
+        shard.write(
+                2,
+                EntryType.DROP_COLLECTION,
+                DropCollection.newBuilder().setCollectionId(COLLECTION).build());
+        failThreeUploads();
 
-assertThat(before.files()).allSatisfy(file -> assertThat(store.list(file.key()).isEmpty()).isEqualTo(file.file().path().startsWith("collections/7/")));
-var sources = new RestoreSources(store);
-var state = new StoredBackup(CLUSTER, "b", Instant.EPOCH, null, List.of(restorePoint()));
-assertThatThrownBy(() -> sources.requireComplete(state)).isInstanceOf(ObjectStoreException.class);
+        assertThat(before.files())
+                .allSatisfy(
+                        file ->
+                                assertThat(store.list(file.key()).isEmpty())
+                                        .isEqualTo(
+                                                file.file().path().startsWith("collections/7/")));
+        assertThat(report().missingObjects()).isPositive();
+        var sources = new RestoreSources(store);
+        var state = new StoredBackup(CLUSTER, "b", Instant.EPOCH, null, List.of(restorePoint()));
+        assertThatThrownBy(() -> sources.requireComplete(state))
+                .isInstanceOf(ObjectStoreException.class);
 
-store.beforePut = _ -> {};
-uploadNow();
-assertRestorePointIsComplete();
-}
+        store.beforePut = _ -> {};
+        uploadNow();
+        assertRestorePointIsComplete();
+        assertThat(report().missingObjects()).isZero();
+    }
 
-private void failThreeUploads() { for (int i = 0; i < 3; i++) assertUploadFails(LynseError.Unavailable.class, "injected"); }
+    private void failThreeUploads() {
+        for (int i = 0; i < 3; i++) assertUploadFails(LynseError.Unavailable.class, "injected");
+    }
 
-@Test
+    @Test
     void aNodeWithoutAStoreRejectsTheCall() {
         var request = UploadCheckpointRequest.newBuilder().setFence(RunningShard.fence(1)).build();
         assertRejectedWith(LynseError.Conflict.class, () -> shard.stub().uploadCheckpoint(request));

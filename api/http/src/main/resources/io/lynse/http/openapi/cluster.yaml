@@ -36,7 +36,7 @@ Status:
           segment_count: integer
           pending_uploads: integer
           retention~: object
-          object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, groups: [object]}
+          object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, missing_objects: integer, groups: [object]}
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
           nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null, memory~: object}]
           moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]

@@ -75,6 +75,23 @@ public final class StorageProblems {
                 null);
     }
 
+    /** Describes objects that have vanished from the restore points of the groups. */
+    public static HealthProblem objectsMissing(String location, int objects, List<String> groups) {
+        return new HealthProblem(
+                "objects_missing",
+                Level.WARNING,
+                location,
+                groups,
+                "The object store lacks "
+                        + objects
+                        + " of the objects that a restore needs. Queries that read a missing log"
+                        + " block fail unless they set allow_partial",
+                "Remove any lifecycle rule that expires current objects, and put missing log blocks"
+                        + " back from a copy of the store. Checkpoint files are uploaded again"
+                        + " automatically",
+                null);
+    }
+
     /** Describes a running restore, during which data requests are rejected. */
     public static HealthProblem restoreRunning(String progress) {
         return HealthProblem.of(

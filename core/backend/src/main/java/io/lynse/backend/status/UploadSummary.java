@@ -56,6 +56,7 @@ public record UploadSummary(
         json.put("location", location);
         json.put("restore_point_age_seconds", seconds(restorePointAge()));
         json.put("last_error", lastError());
+        json.put("missing_objects", reports().mapToInt(UploadReport::missingObjects).sum());
         json.put("groups", groups.stream().map(UploadSummary::toJson).toList());
         status.put("pending_uploads", pendingUploads());
         status.put("object_store", json);
@@ -72,6 +73,7 @@ public record UploadSummary(
         json.put("pending_uploads", group.report().pendingUploads());
         json.put("restore_point_age_seconds", seconds(group.report().restorePointAge()));
         json.put("last_error", group.report().lastError());
+        json.put("missing_objects", group.report().missingObjects());
         return json;
     }
 

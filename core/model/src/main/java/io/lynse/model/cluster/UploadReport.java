@@ -14,6 +14,8 @@ import java.time.Duration;
  *     it lacks none; null if no restore point is known
  * @param lastError why the last upload failed; empty if it succeeded
  * @param claimRejected whether the claim of the data directory forbids changes to the store
+ * @param missingObjects the objects of the restore point that were missing or had the wrong length
+ *     at the last check
  */
 public record UploadReport(
         String location,
@@ -21,7 +23,8 @@ public record UploadReport(
         int pendingBlocks,
         @Nullable Duration restorePointAge,
         String lastError,
-        boolean claimRejected) {
+        boolean claimRejected,
+        int missingObjects) {
 
     /** Creates the report of a writer whose claim has not been rejected. */
     public UploadReport(
@@ -30,7 +33,7 @@ public record UploadReport(
             int pendingBlocks,
             @Nullable Duration restorePointAge,
             String lastError) {
-        this(location, pendingCheckpoints, pendingBlocks, restorePointAge, lastError, false);
+        this(location, pendingCheckpoints, pendingBlocks, restorePointAge, lastError, false, 0);
     }
 
     /** Returns the report of a process that has a store but is not the current writer. */
@@ -48,23 +51,36 @@ public record UploadReport(
                         pendingBlocks,
                         restorePointAge,
                         error,
-                        claimRejected);
+                        claimRejected,
+                        missingObjects);
     }
 
     /** Returns this report with what the restore point has lost, unless that text is empty. */
-    public UploadReport withLosses(String losses) {
+    public UploadReport withLosses(int objects, String losses) {
         if (losses.isEmpty()) return this;
         // Zero would state that the store has every write.
         Duration age = Duration.ZERO.equals(restorePointAge) ? null : restorePointAge;
         return new UploadReport(
-                        location, pendingCheckpoints, pendingBlocks, age, lastError, claimRejected)
+                        location,
+                        pendingCheckpoints,
+                        pendingBlocks,
+                        age,
+                        lastError,
+                        claimRejected,
+                        objects)
                 .orError(losses);
     }
 
     /** Returns this report with a rejected claim. The reason replaces any other error. */
     public UploadReport withRejectedClaim(String reason) {
         return new UploadReport(
-                location, pendingCheckpoints, pendingBlocks, restorePointAge, reason, true);
+                location,
+                pendingCheckpoints,
+                pendingBlocks,
+                restorePointAge,
+                reason,
+                true,
+                missingObjects);
     }
 
     public int pendingUploads() {

@@ -1,6 +1,5 @@
 package io.lynse.objectstore.claim;
 
-import java.util.HashSet;
 import io.lynse.files.PrivateFiles;
 import io.lynse.model.Deadline;
 import io.lynse.objectstore.claim.DirectoryClaim.Renewal;
@@ -11,7 +10,6 @@ import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.task.PeriodicTask;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -142,35 +141,42 @@ public final class ClaimedObjectStore extends ForwardingObjectStore {
 
     private void verifyDeletion(List<String> keys) {
         boolean anyCluster = false;
-var clusters = new HashSet<String>();
-for (String key : keys) {
-BucketKey parsed = BucketLayout.parse(key).orElse(null);
-// An operator can delete the backup of another cluster.
-if (parsed == null || parsed instanceof BucketKey.BackupKey) anyCluster = true;
-else clusters.add(parsed.cluster());
-}
-if (needsVerification()) clusters.forEach(each -> claim.verify(each, Renewal.IF_POSSIBLE));
-if (anyCluster) claim.verify(null, Renewal.IF_POSSIBLE);
-}
+        var clusters = new HashSet<String>();
+        for (String key : keys) {
+            BucketKey parsed = BucketLayout.parse(key).orElse(null);
+            // An operator can delete the backup of another cluster.
+            if (parsed == null || parsed instanceof BucketKey.BackupKey) anyCluster = true;
+            else clusters.add(parsed.cluster());
+        }
+        if (needsVerification()) clusters.forEach(each -> claim.verify(each, Renewal.IF_POSSIBLE));
+        if (anyCluster) claim.verify(null, Renewal.IF_POSSIBLE);
+    }
 
-private boolean needsVerification() { return verifiedUntil.passed() || claim.problem().isPresent(); }
+    private boolean needsVerification() {
+        return verifiedUntil.passed() || claim.problem().isPresent();
+    }
 
-private void verifyUnlessRecent(String cluster) { if (needsVerification()) verify(cluster); }
+    private void verifyUnlessRecent(String cluster) {
+        if (needsVerification()) verify(cluster);
+    }
 
-private void verify(String cluster) {
-Deadline until = Deadline.after(VERIFIED_FOR);
-claim.verify(cluster, Renewal.ONCE);
-verifiedUntil = until;
-}
+    private void verify(String cluster) {
+        Deadline until = Deadline.after(VERIFIED_FOR);
+        claim.verify(cluster, Renewal.ONCE);
+        verifiedUntil = until;
+    }
 
-@Override
+    @Override
     public Optional<String> readOnlyReason() {
         return claim.problem();
     }
 
-    @Override public void requireOriginalDirectory(String cluster) { claim.requireOriginal(cluster); }
+    @Override
+    public void requireOriginalDirectory(String cluster) {
+        claim.requireOriginal(cluster);
+    }
 
-@Override
+    @Override
     public void close() {
         renewals.close();
         store.close();

@@ -35,22 +35,22 @@ final class DirectoryClaim {
                     + " for good, and run";
 
     /** When a verification also renews the claim. */
-enum Renewal {
-ALWAYS,
-/** Unless this process has already renewed the claim. */
-ONCE,
-/** Like {@link #ONCE}, but the store may refuse the PUT, as a full bucket does. */
-IF_POSSIBLE
-}
+    enum Renewal {
+        ALWAYS,
+        /** Unless this process has already renewed the claim. */
+        ONCE,
+        /** Like {@link #ONCE}, but the store may refuse the PUT, as a full bucket does. */
+        IF_POSSIBLE
+    }
 
-private final ObjectStore store;
+    private final ObjectStore store;
     private final Path anchor;
     private final Path file;
     private final Path takeover;
-private final Path confirmation;
+    private final Path confirmation;
     private @Nullable ClaimFile state; // Null until the anchor exists.
     private boolean renewed;
-private boolean confirmed; // An operator has stated that this directory is the original.
+    private boolean confirmed; // An operator has stated that this directory is the original.
     private boolean takeoverPending; // The takeover file was consumed before the first upload.
     private volatile @Nullable String problem;
 
@@ -59,7 +59,7 @@ private boolean confirmed; // An operator has stated that this directory is the 
         this.anchor = anchor.toAbsolutePath().normalize();
         file = Path.of(this.anchor + ".claim");
         takeover = Path.of(this.anchor + ".takeover");
-confirmation = Path.of(this.anchor + ".original");
+        confirmation = Path.of(this.anchor + ".original");
     }
 
     Optional<String> problem() {
@@ -77,8 +77,8 @@ confirmation = Path.of(this.anchor + ".original");
             if (!Files.exists(anchor)) return;
             Fingerprint current = Fingerprint.of(anchor);
             ClaimFile known = load(current);
-// A later copy of the directory must not inherit the file.
-if (Files.exists(confirmation) && Files.deleteIfExists(confirmation)) confirmed = true;
+            // A later copy of the directory must not inherit the file.
+            if (Files.exists(confirmation) && Files.deleteIfExists(confirmation)) confirmed = true;
             String target = cluster == null ? known.cluster() : cluster;
             if (target.isEmpty()) {
                 verifyUnused(known, current);
@@ -94,7 +94,9 @@ if (Files.exists(confirmation) && Files.deleteIfExists(confirmation)) confirmed 
             List<Claim> stored = storedClaims(target, known);
             boolean takesOver = takeoverPending || Files.exists(takeover);
             if (!takesOver) requireOwner(target, known, stored, current);
-            if (renewal == Renewal.ALWAYS || takesOver || !renewed) {renew(target, known, stored, current, takesOver, renewal);}
+            if (renewal == Renewal.ALWAYS || takesOver || !renewed) {
+                renew(target, known, stored, current, takesOver, renewal);
+            }
             if (problem != null) log.atInfo().log("this node may change the object store again");
             problem = null;
         } catch (IOException failure) {
@@ -105,14 +107,23 @@ if (Files.exists(confirmation) && Files.deleteIfExists(confirmation)) confirmed 
         }
     }
 
-    /** Like {@link #verify}, and requires a renewal by this process or an operator's confirmation. Only a renewal distinguishes a directory from a snapshot of its volume. */
-synchronized void requireOriginal(String cluster) {
-verify(cluster, Renewal.IF_POSSIBLE);
-if (state == null || renewed || confirmed) return;
-throw new ObjectStoreException(StoreFailure.MISCONFIGURED, "this node has not stored its claim since it started, so its data directory may be" + " a copy. If this node is production, run `touch " + confirmation + "`", null);
-}
+    /**
+     * Like {@link #verify}, and requires a renewal by this process or an operator's confirmation.
+     * Only a renewal distinguishes a directory from a snapshot of its volume.
+     */
+    synchronized void requireOriginal(String cluster) {
+        verify(cluster, Renewal.IF_POSSIBLE);
+        if (state == null || renewed || confirmed) return;
+        throw new ObjectStoreException(
+                StoreFailure.MISCONFIGURED,
+                "this node has not stored its claim since it started, so its data directory may be"
+                        + " a copy. If this node is production, run `touch "
+                        + confirmation
+                        + "`",
+                null);
+    }
 
-/**
+    /**
      * Detects a problem without renewing the claim, so the process does not need the lock of the
      * data directory yet. Blocks.
      */
@@ -183,7 +194,9 @@ throw new ObjectStoreException(StoreFailure.MISCONFIGURED, "this node has not st
             ClaimFile known,
             List<Claim> stored,
             Fingerprint current,
-            boolean takesOver, Renewal renewal) throws IOException {
+            boolean takesOver,
+            Renewal renewal)
+            throws IOException {
         String token = UUID.randomUUID().toString();
         Claim claim =
                 takesOver
@@ -200,11 +213,13 @@ throw new ObjectStoreException(StoreFailure.MISCONFIGURED, "this node has not st
         }
         state = next;
         String prefix = BucketLayout.directoryClaimsPrefix(cluster, current.directory());
-        try { store.put(prefix + claim.name(), CONTENT); } catch (ObjectStoreException refused) {
-if (takesOver || renewal != Renewal.IF_POSSIBLE) throw refused;
-requireOwner(cluster, next, storedClaims(cluster, next), current);
-return;
-}
+        try {
+            store.put(prefix + claim.name(), CONTENT);
+        } catch (ObjectStoreException refused) {
+            if (takesOver || renewal != Renewal.IF_POSSIBLE) throw refused;
+            requireOwner(cluster, next, storedClaims(cluster, next), current);
+            return;
+        }
         Files.deleteIfExists(takeover);
         takeoverPending = false;
         // Each process lists after its own PUT, so at most one wins a generation.

@@ -1,6 +1,5 @@
 package io.lynse.objectstore.policy;
 
-import java.util.Set;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
@@ -22,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
@@ -65,26 +65,36 @@ public final class GarbageScan {
     }
 
     /**
- * Like {@link #find}, for the objects of dropped data that no backup or restored cluster references. The restore point can still reference them. Finds nothing if the primary has a successor.
- *
- * @param planned the keys that the primary's next upload can reuse
- */
-public static void findDropped(ObjectStore store, DroppedData dropped, Set<String> planned, Consumer<List<ObjectInfo>> batches) {
-var scan = new GarbageScan(store, dropped.cluster(), dropped.observed());
-scan.run(() -> scan.selectDropped(dropped, planned, batches));
-}
+     * Like {@link #find}, for the objects of dropped data that no backup or restored cluster
+     * references. The restore point can still reference them. Finds nothing if the primary has a
+     * successor.
+     *
+     * @param planned the keys that the primary's next upload can reuse
+     */
+    public static void findDropped(
+            ObjectStore store,
+            DroppedData dropped,
+            Set<String> planned,
+            Consumer<List<ObjectInfo>> batches) {
+        var scan = new GarbageScan(store, dropped.cluster(), dropped.observed());
+        scan.run(() -> scan.selectDropped(dropped, planned, batches));
+    }
 
-private void selectDropped(DroppedData dropped, Set<String> planned, Consumer<List<ObjectInfo>> batches) {
-StoredManifest restorePoint = reader.restorePoint(cluster, dropped.group()).orElse(null);
-if (reader.highestEpoch(cluster, dropped.group()).compareTo(dropped.epoch()) > 0) return;
-// A failed PUT may have stored a later state, which can have new collections.
-if (restorePoint != null && restorePoint.lsn().compareTo(dropped.lsn()) > 0) return;
-var isDropped = dropped.condition(restorePoint, planned);
-pinBackupsAndRestores();
-select(BucketLayout.groupPrefix(cluster, dropped.group()), isDropped.and((_, info) -> !policy.isPinned(info)), batches);
-}
+    private void selectDropped(
+            DroppedData dropped, Set<String> planned, Consumer<List<ObjectInfo>> batches) {
+        StoredManifest restorePoint = reader.restorePoint(cluster, dropped.group()).orElse(null);
+        if (reader.highestEpoch(cluster, dropped.group()).compareTo(dropped.epoch()) > 0) return;
+        // A failed PUT may have stored a later state, which can have new collections.
+        if (restorePoint != null && restorePoint.lsn().compareTo(dropped.lsn()) > 0) return;
+        var isDropped = dropped.condition(restorePoint, planned);
+        pinBackupsAndRestores();
+        select(
+                BucketLayout.groupPrefix(cluster, dropped.group()),
+                isDropped.and((_, info) -> !policy.isPinned(info)),
+                batches);
+    }
 
-private void run(Runnable search) {
+    private void run(Runnable search) {
         try {
             // A small heap must still be able to sweep.
             charge(Math.min(BUFFER_BYTES, memory.bytesMax() / 2));

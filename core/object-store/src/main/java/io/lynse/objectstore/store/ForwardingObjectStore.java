@@ -69,9 +69,12 @@ public abstract class ForwardingObjectStore implements ObjectStore {
         return store.readOnlyReason();
     }
 
-    @Override public void requireOriginalDirectory(String cluster) { store.requireOriginalDirectory(cluster); }
+    @Override
+    public void requireOriginalDirectory(String cluster) {
+        store.requireOriginalDirectory(cluster);
+    }
 
-@Override
+    @Override
     public void close() {
         store.close();
     }

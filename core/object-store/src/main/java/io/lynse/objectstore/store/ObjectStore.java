@@ -96,12 +96,13 @@ public interface ObjectStore extends AutoCloseable {
     }
 
     /**
- * Checks that this process may delete objects that only its local state shows to be unused. A copy of the data directory has another state.
- *
- * @throws ObjectStoreException if the data directory may be a copy
- */
-default void requireOriginalDirectory(String cluster) {}
+     * Checks that this process may delete objects that only its local state shows to be unused. A
+     * copy of the data directory has another state.
+     *
+     * @throws ObjectStoreException if the data directory may be a copy
+     */
+    default void requireOriginalDirectory(String cluster) {}
 
-@Override
+    @Override
     void close();
 }

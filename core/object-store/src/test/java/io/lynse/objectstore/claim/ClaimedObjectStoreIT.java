@@ -1,15 +1,15 @@
 package io.lynse.objectstore.claim;
 
-import io.lynse.objectstore.store.ForwardingObjectStore;
-import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.objectstore.store.ForwardingObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,49 +159,58 @@ class ClaimedObjectStoreIT {
         assertThat(migrated.readOnlyReason()).isEmpty();
     }
 
-    @Test void aRestartedNodeDeletesFromAFullStore() {
-String backup = BucketLayout.backup("c", "b");
-store.put(backup, new byte[1]);
+    @Test
+    void aRestartedNodeDeletesFromAFullStore() {
+        String backup = BucketLayout.backup("c", "b");
+        store.put(backup, new byte[1]);
 
-startWithFullStore("original").delete(backup);
-startWithFullStore("original").deleteAll(List.of(IMAGE));
+        startWithFullStore("original").delete(backup);
+        startWithFullStore("original").deleteAll(List.of(IMAGE));
 
-assertThat(store.list("")).isEqualTo(store.list("c/directories/"));
-start("original").put(IMAGE, new byte[1]);
-}
+        assertThat(store.list("")).isEqualTo(store.list("c/directories/"));
+        start("original").put(IMAGE, new byte[1]);
+    }
 
-@Test void copiesDeleteNothingFromAFullStore() throws IOException {
-copy();
-Files.createFile(directory.resolve("copy.original"));
-assertReadOnly(startWithFullStore("copy"));
-Files.createFile(directory.resolve("copy.takeover"));
-assertThatThrownBy(() -> startWithFullStore("copy").delete(IMAGE)).isInstanceOf(ObjectStoreException.class);
+    @Test
+    void copiesDeleteNothingFromAFullStore() throws IOException {
+        copy();
+        Files.createFile(directory.resolve("copy.original"));
+        assertReadOnly(startWithFullStore("copy"));
+        Files.createFile(directory.resolve("copy.takeover"));
+        assertThatThrownBy(() -> startWithFullStore("copy").delete(IMAGE))
+                .isInstanceOf(ObjectStoreException.class);
 
-byte[] snapshot = Files.readAllBytes(directory.resolve("original.claim"));
-start("original").renew();
-Files.write(directory.resolve("original.claim"), snapshot);
-assertReadOnly(startWithFullStore("original"));
-}
+        byte[] snapshot = Files.readAllBytes(directory.resolve("original.claim"));
+        start("original").renew();
+        Files.write(directory.resolve("original.claim"), snapshot);
+        assertReadOnly(startWithFullStore("original"));
+    }
 
-@Test void withoutARenewalOnlyAnOperatorCanConfirmTheOriginal() throws IOException {
-ClaimedObjectStore restarted = startWithFullStore("original");
-assertThatThrownBy(() -> restarted.requireOriginalDirectory("c")).isInstanceOf(ObjectStoreException.class);
+    @Test
+    void withoutARenewalOnlyAnOperatorCanConfirmTheOriginal() throws IOException {
+        ClaimedObjectStore restarted = startWithFullStore("original");
+        assertThatThrownBy(() -> restarted.requireOriginalDirectory("c"))
+                .isInstanceOf(ObjectStoreException.class);
 
-Path confirmation = Files.createFile(directory.resolve("original.original"));
-restarted.requireOriginalDirectory("c");
+        Path confirmation = Files.createFile(directory.resolve("original.original"));
+        restarted.requireOriginalDirectory("c");
 
-assertThat(confirmation).doesNotExist();
-start("original").requireOriginalDirectory("c");
-}
+        assertThat(confirmation).doesNotExist();
+        start("original").requireOriginalDirectory("c");
+    }
 
-private ClaimedObjectStore startWithFullStore(String name) {
-var full = new ForwardingObjectStore(store) {
-@Override public void put(String key, long bytes, ObjectContent content) { throw new ObjectStoreException(StoreFailure.UNAVAILABLE, "full", null); }
-};
-return new ClaimedObjectStore(full, directory.resolve(name));
-}
+    private ClaimedObjectStore startWithFullStore(String name) {
+        var full =
+                new ForwardingObjectStore(store) {
+                    @Override
+                    public void put(String key, long bytes, ObjectContent content) {
+                        throw new ObjectStoreException(StoreFailure.UNAVAILABLE, "full", null);
+                    }
+                };
+        return new ClaimedObjectStore(full, directory.resolve(name));
+    }
 
-private ClaimedObjectStore start(String name) {
+    private ClaimedObjectStore start(String name) {
         return new ClaimedObjectStore(store, directory.resolve(name));
     }
 
