@@ -400,7 +400,7 @@ public final class BucketReader {
         var listed = new HashSet<String>();
         for (String key : keys) {
             String prefix = key.substring(0, key.lastIndexOf('/') + 1);
-            if (listed.add(prefix)) store.list(prefix).forEach(info -> missing.remove(info.key()));
+            if (listed.add(prefix)) store.scan(prefix, info -> missing.remove(info.key()));
         }
         return missing;
     }

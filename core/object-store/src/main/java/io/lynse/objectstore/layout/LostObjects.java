@@ -37,16 +37,18 @@ public final class LostObjects {
     public record LostObject(String key, String description) {}
 
     private final ObjectStore store;
+    private final Set<String> referenced = new HashSet<>();
     private final Set<String> listed = new HashSet<>();
     private final Map<String, Long> lengths = new HashMap<>();
 
-    private LostObjects(ObjectStore store) {
+    private LostObjects(ObjectStore store, StoredManifest manifest) {
         this.store = store;
+        manifest.objects().forEach(object -> referenced.add(object.key()));
     }
 
     /** Returns the lost block segments, followed by the lost files. Lists each directory once. */
     public static List<LostObject> find(ObjectStore store, StoredManifest manifest) {
-        var finder = new LostObjects(store);
+        var finder = new LostObjects(store, manifest);
         var lost = new ArrayList<LostObject>();
         for (ManifestBlock block : manifest.blocks()) {
             for (ManifestSegment segment : block.segments()) {
@@ -67,7 +69,11 @@ public final class LostObjects {
         String key = object.key();
         String directory = key.substring(0, key.lastIndexOf('/') + 1);
         if (listed.add(directory))
-            store.list(directory).forEach(each -> lengths.put(each.key(), each.bytes()));
+            store.scan(
+                    directory,
+                    each -> {
+                        if (referenced.contains(each.key())) lengths.put(each.key(), each.bytes());
+                    });
         Long length = lengths.get(key);
         if (length != null && length == object.bytes()) return Optional.empty();
         String problem =
