@@ -1,4 +1,4 @@
-# Three equal nodes with nginx and MinIO: docker compose -f docker-compose.equal-nodes.yml up --build
+# Three equal nodes with nginx and SeaweedFS: docker compose -f docker-compose.equal-nodes.yml up --build
 # Only nginx and Grafana publish ports, and only on localhost. For offline builds, see docker/README.md.
 name: lynse-equal-nodes
 
@@ -22,7 +22,7 @@ x-environment: &environment
   JDK_JAVA_OPTIONS: -Xmx1g -XX:MaxDirectMemorySize=2g
   # With an empty S3_BUCKET, the nodes use no object store.
   LYNSE_STORAGE_S3_BUCKET: ${S3_BUCKET-lynse}
-  LYNSE_STORAGE_S3_ENDPOINT: http://minio:9000
+  LYNSE_STORAGE_S3_ENDPOINT: http://s3:8333
   LYNSE_STORAGE_S3_FORCE_PATH_STYLE: "true"
   # These example credentials are public. Replace them with your own.
   AWS_ACCESS_KEY_ID: &s3-user example-s3-user
@@ -49,14 +49,37 @@ services:
     environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-3, LYNSE_CLUSTER_ADVERTISE: node-3}
     volumes: ["node-3:/data"]
 
-  minio:
-    image: ${MINIO_IMAGE:-minio/minio:RELEASE.2025-01-20T14-49-07Z}
+  s3:
+    image: ${SEAWEEDFS_IMAGE:-chrislusf/seaweedfs:4.18}
     restart: unless-stopped
     logging: *logging
-    # MinIO treats each directory of its drive as a bucket.
-    entrypoint: [sh, -c, "mkdir -p /data/${S3_BUCKET-lynse} && exec minio server --quiet /data"]
-    environment: {MINIO_ROOT_USER: *s3-user, MINIO_ROOT_PASSWORD: *s3-password, MINIO_BROWSER: "off", MINIO_UPDATE: "off"}
-    volumes: ["minio:/data"]
+    entrypoint: [weed, -logtostderr, server]
+    command:
+      - -dir=/data
+      # The master, the volume server and the filer require no credentials, so they listen only on loopback.
+      - -ip=127.0.0.1
+      - -master.peers=none
+      - -master.telemetry=false
+      - -master.volumeSizeLimitMB=128
+      - -volume.max=0 # as many volumes as fit on the disk
+      - -volume.preStopSeconds=0
+      - -s3
+      - -s3.ip.bind=0.0.0.0
+      - -s3.port=8333
+      - -s3.port.iceberg=0
+    environment: {AWS_ACCESS_KEY_ID: *s3-user, AWS_SECRET_ACCESS_KEY: *s3-password, BUCKET: "${S3_BUCKET:-lynse}"}
+    volumes: ["s3:/data"]
+    # A node lists the bucket before its first upload, so the health check creates a missing bucket.
+    healthcheck:
+      test:
+        - CMD-SHELL
+        - >-
+          wget -qO /dev/null http://127.0.0.1:8333/healthz || exit 1;
+          wget -qO /dev/null "http://127.0.0.1:8888/buckets/$$BUCKET/" && exit 0;
+          echo "s3.bucket.create -name $$BUCKET" | weed shell -master=127.0.0.1:9333; exit 1
+      interval: 3s
+      timeout: 20s
+      retries: 40
 
   nginx:
     image: ${NGINX_IMAGE:-nginx:1.28-alpine}
@@ -86,7 +109,7 @@ secrets:
   config.yaml: {file: docker/equal-nodes/config.yaml}
 
 volumes:
-  minio:
+  s3:
   node-1:
   node-2:
   node-3:

@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 """Tests the cluster of docker-compose.equal-nodes.yml through nginx, and then removes it.
 
-Requires Docker with Compose and the jars (mvn -DskipTests package). If nginx or minio is on the PATH, its image is
-built locally instead of pulled. Exits with 75 if there is no nginx image. Without a MinIO image, S3 is not used.
+Requires Docker with Compose and the jars (mvn -DskipTests package). Fails if an image cannot be pulled.
 """
 
+import argparse
 import json
 import os
 import pathlib
-import shutil
 import subprocess
 import sys
 import urllib.request
@@ -19,22 +18,28 @@ import clients
 COMPOSE_FILE = pathlib.Path(__file__).parent.parent / "docker-compose.equal-nodes.yml"
 COMPOSE = ["docker", "compose", "--progress", "quiet", "-f", str(COMPOSE_FILE), "-p", "lynse-check-equal-nodes"]
 WRITES = {"database_name": check_sample.NAMES["database_name"], "collection_name": "writes"}
-SKIPPED = 75
+# For each service with a third-party image: the variable that replaces the image, and the program in it.
+IMAGES = {"nginx": ("NGINX_IMAGE", "nginx"), "s3": ("SEAWEEDFS_IMAGE", "weed")}
 
 
 def compose(*arguments: str) -> str:
     return subprocess.run([*COMPOSE, *arguments], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
-def prepare_image(service: str) -> bool:
-    """Builds or pulls the image of nginx or MinIO, and returns whether it is available."""
-    variable = f"{service.upper()}_IMAGE"
-    if variable not in os.environ and shutil.which(service):
+def prepare_image(service: str, offline: bool) -> bool:
+    """Pulls or builds the image of a service, and returns whether it is the Compose file's default image."""
+    variable, program = IMAGES[service]
+    if os.environ.get(variable):
+        return False
+    if offline:
         os.environ[variable] = f"lynse-{service}:local"
-        subprocess.run([COMPOSE_FILE.parent / "docker/equal-nodes/image.sh", service, os.environ[variable]], check=True)
+        subprocess.run([COMPOSE_FILE.parent / "docker/equal-nodes/image.sh", program, os.environ[variable]], check=True)
+        return False
     image = json.loads(compose("config", "--format", "json"))["services"][service]["image"]
-    commands = (["docker", "image", "inspect", image], ["docker", "pull", image])
-    return any(subprocess.run(command, check=False, capture_output=True).returncode == 0 for command in commands)
+    # A cached image would hide that the registry no longer has it.
+    if subprocess.run(["docker", "pull", "--quiet", image], check=False).returncode != 0:
+        raise SystemExit(f"cannot pull {image}. Correct {COMPOSE_FILE.name}, or use --offline if no registry is reachable.")
+    return True
 
 
 def is_healthy(base: str) -> bool:
@@ -65,30 +70,36 @@ def check_restart(base: str) -> None:
         raise SystemExit(f"acknowledged rows are missing: {lost}")
 
 
+def check_backup(base: str) -> None:
+    """Writes a backup to the S3 server, and reads it back."""
+    for action in ("create", "verify"):
+        job = check_sample.post(base, f"/cluster/backup/{action}", name="check")
+        while job["state"] == "running":
+            job = check_sample.post(base, "/cluster/backup/progress", job=job["job"])
+        if job["state"] != "done":
+            raise SystemExit(f"backup {action} failed: {job}")
+
+
 def check() -> None:
     compose("build", "--quiet")
-    services = ["nginx"]  # nginx depends on the nodes
-    if prepare_image("minio"):
-        services.append("minio")
-    else:
-        print("The MinIO image cannot be pulled, so S3 is not used. Set MINIO_IMAGE to a local image.", file=sys.stderr)
-        os.environ["S3_BUCKET"] = ""
-    compose("up", "-d", "--wait", "--wait-timeout", "300", *services)
+    compose("up", "-d", "--wait", "--wait-timeout", "300")
     # The JVM silently ignores a CDS archive that does not match its options.
     compose("exec", "-T", "node-1", "grep", "-q", "/app/classes.jsa", "/proc/1/maps")
     base = "http://" + compose("port", "nginx", "80")
     clients.await_that("a healthy cluster", lambda: is_healthy(base))
     check_sample.load(base)
     check_sample.search(base)
+    check_backup(base)
     check_restart(base)
 
 
 def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--offline", action="store_true", help="build substitute images from nginx and weed on the PATH")
+    offline = parser.parse_args().offline
     # Docker selects free ports.
     os.environ.update(PREBUILT_JARS="1", NGINX_PORT="0", QDRANT_HTTP_PORT="0", QDRANT_GRPC_PORT="0")
-    if not prepare_image("nginx"):
-        print("The nginx image cannot be pulled. Set NGINX_IMAGE to a local image.", file=sys.stderr)
-        return SKIPPED
+    replaced = [service for service in IMAGES if not prepare_image(service, offline)]
     try:
         check()
     except BaseException:
@@ -97,6 +108,8 @@ def main() -> int:
     finally:
         compose("down", "-v", "--timeout", "20")
     print("docker/check_equal_nodes.py: all checks passed")
+    if replaced:
+        print(f"NOT VERIFIED: the published images of {' and '.join(replaced)}. The checks used substitutes.")
     return 0
 
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Usage: docker/equal-nodes/image.sh nginx|minio TAG
+# Usage: docker/equal-nodes/image.sh nginx|weed TAG
 # Builds an image for docker-compose.equal-nodes.yml from the program on the PATH, for machines without access to a
-# registry. Pass TAG to Compose in NGINX_IMAGE or MINIO_IMAGE.
+# registry. Pass TAG to Compose in NGINX_IMAGE or SEAWEEDFS_IMAGE.
 # BASE_IMAGE sets the base image, which needs a shell and wget. The default is eclipse-temurin:25-jre.
 set -euo pipefail
-[ $# -eq 2 ] && [[ $1 =~ ^(nginx|minio)$ ]] || { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
+[ $# -eq 2 ] && [[ $1 =~ ^(nginx|weed)$ ]] || { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
 program=$(command -v "$1") || { echo "docker/equal-nodes/image.sh: $1 is not on the PATH" >&2; exit 1; }
 context=$(mktemp -d); trap 'rm -rf "$context"' EXIT
 root=$context/root

@@ -7,7 +7,7 @@ runs:
       with:
         distribution: temurin
         java-version: 25
-    # The scripts install MinIO and actionlint with micromamba.
+    # The scripts install MinIO, SeaweedFS and actionlint with micromamba.
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

@@ -85,17 +85,19 @@ class EqualNodesComposeFileTest {
     }
 
     @Test
-    void nodesUseMinioWithItsCredentials() {
-        JsonNode minio = service("minio");
-        assertThat(minio.has("ports")).isFalse();
+    void nodesUseTheS3ServerWithItsCredentials() {
+        JsonNode s3 = service("s3");
+        assertThat(s3.has("ports")).isFalse();
+        assertThat(s3.path("command").valueStream().map(JsonNode::asText))
+                .contains("-s3.port=8333", "-master.telemetry=false");
         for (String node : NODES) {
             assertThat(config(node).flagDefaults())
                     .containsKey("storage_s3_bucket")
-                    .containsEntry("storage_s3_endpoint", "http://minio:9000")
+                    .containsEntry("storage_s3_endpoint", "http://s3:8333")
                     .containsEntry("storage_s3_force_path_style", "true");
             assertThat(service(node).at("/environment/AWS_SECRET_ACCESS_KEY").asText())
                     .isNotEmpty()
-                    .isEqualTo(minio.at("/environment/MINIO_ROOT_PASSWORD").asText());
+                    .isEqualTo(s3.at("/environment/AWS_SECRET_ACCESS_KEY").asText());
         }
     }
 
