@@ -46,6 +46,7 @@ public final class RestoreDriver implements AutoCloseable {
         BACKUP_RESTORED,
         NEWEST_STATE_RESTORED,
         OBJECTS_CORRUPTED,
+        OBJECTS_VANISHED,
         CONSENT_REQUIRED,
         COLLECTION_NAMED,
         COLLECTION_READ
@@ -89,15 +90,18 @@ public final class RestoreDriver implements AutoCloseable {
         String database = "seed" + seed;
         EqualCluster.awaitHealthy(node, 1);
         List<CollectionWorkload> workloads = createCollections(database, random);
-        var backups = new ArrayList<>(List.of(backUp(database).orElseThrow()));
         String cluster = api.clusterInfo().path("cluster_id").asString();
+        if (seed % 2 == 0) deleteUploadedFiles(cluster, new SplittableRandom(seed));
+        var backups = new ArrayList<>(List.of(backUp(database).orElseThrow()));
         deleteOtherClusters(cluster);
         List<String> prefixes = uploadPrefixes(cluster);
         List<String> baseline = restorePoints(store.objects(), BucketLayout.clusterPrefix(cluster));
 
+        store.injectTransientFaults(seed);
         backups.addAll(runUntilKilled(database, workloads, prefixes, random));
         store.heal();
 
+        store.injectTransientFaults(~seed);
         RestoreReport report;
         if (backups.size() > 1 && random.nextBoolean()) {
             report = restore("--restore-from-backup=" + backups.getLast().name());
@@ -110,6 +114,7 @@ public final class RestoreDriver implements AutoCloseable {
         }
         System.out.println("  " + report);
         check(report, workloads, backups.getFirst());
+        store.heal();
         api.callWithRetry("/drop_database", Map.of("database_name", database));
     }
 
@@ -153,9 +158,10 @@ public final class RestoreDriver implements AutoCloseable {
                         case 0, 1 -> store.failUploads(pick(prefixes, random));
                         case 2 -> store.heal();
                         case 3, 4 -> attempts.add(executor.submit(() -> backUp(name)));
+                        case 5 -> store.imposeQuota(name.hashCode());
                         default -> {}
                     }
-                    Thread.sleep(random.nextInt(300, 1_500));
+                    Thread.sleep((long) store.slowdown() * random.nextInt(300, 1_500));
                 }
                 assertThat(node.isAlive()).as("the node runs until it is killed").isTrue();
             } finally {
@@ -209,6 +215,18 @@ public final class RestoreDriver implements AutoCloseable {
         for (ObjectStore.ObjectInfo object : store.objects().list("")) {
             if (!object.key().startsWith(BucketLayout.clusterPrefix(cluster)))
                 store.objects().delete(object.key());
+        }
+    }
+
+    /** Deletes checkpoint files of the running node, which must upload them again for a backup. */
+    private void deleteUploadedFiles(String cluster, SplittableRandom random) {
+        assertThat(backUp("before-deletion")).isPresent();
+        store.objects().delete(BucketLayout.backup(cluster, "before-deletion"));
+        for (ObjectStore.ObjectInfo object :
+                store.objects().list(BucketLayout.groupsPrefix(cluster))) {
+            if (object.key().matches(".*/(manifests|claims)/.*") || random.nextBoolean()) continue;
+            store.objects().delete(object.key());
+            count(Event.OBJECTS_VANISHED);
         }
     }
 
