@@ -98,12 +98,14 @@ public final class RestoreDriver implements AutoCloseable {
         List<String> baseline = restorePoints(store.objects(), BucketLayout.clusterPrefix(cluster));
 
         store.injectTransientFaults(seed);
-        backups.addAll(runUntilKilled(database, workloads, prefixes, random));
+        // Few backups finish before a random kill, so some seeds wait for one.
+        boolean awaitsBackup = seed % 4 == 0;
+        backups.addAll(runUntilKilled(database, workloads, prefixes, awaitsBackup, random));
         store.heal();
 
         store.injectTransientFaults(~seed);
         RestoreReport report;
-        if (backups.size() > 1 && random.nextBoolean()) {
+        if (awaitsBackup || (backups.size() > 1 && random.nextBoolean())) {
             report = restore("--restore-from-backup=" + backups.getLast().name());
             RestoreOracle.checkBackup(report, backups.getLast().startMillis());
             count(Event.BACKUP_RESTORED);
@@ -139,6 +141,7 @@ public final class RestoreDriver implements AutoCloseable {
             String database,
             List<CollectionWorkload> workloads,
             List<String> prefixes,
+            boolean awaitsBackup,
             SplittableRandom random)
             throws Exception {
         var clients = new ArrayList<Future<?>>();
@@ -162,6 +165,17 @@ public final class RestoreDriver implements AutoCloseable {
                         default -> {}
                     }
                     Thread.sleep((long) store.slowdown() * random.nextInt(300, 1_500));
+                }
+                if (awaitsBackup) {
+                    store.heal();
+                    await("a backup under load")
+                            .atMost(TIMEOUT)
+                            .until(
+                                    () -> {
+                                        String name = database + "-last-" + attempts.size();
+                                        attempts.add(executor.submit(() -> backUp(name)));
+                                        return attempts.getLast().get().isPresent();
+                                    });
                 }
                 assertThat(node.isAlive()).as("the node runs until it is killed").isTrue();
             } finally {
