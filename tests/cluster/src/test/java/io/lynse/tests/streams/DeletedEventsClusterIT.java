@@ -34,8 +34,10 @@ class DeletedEventsClusterIT {
     private static final String DROPPED = "only_in_the_dropped_stream";
     private static final String DELETE = "index=* " + SECRET + " | delete";
     private static final Map<String, Object> RESTORE = Map.of("lynse.restore.from-bucket", true);
+    private static final String SEGMENT_MAGIC = "LYNSESEG";
 
     @TempDir Path directory;
+    @TempDir Path unpacked;
 
     /** A block is sealed, and moves to the store, when it has 4 KB. */
     private Map<String, ?> settings(Map<String, ?> more) {
@@ -132,11 +134,22 @@ class DeletedEventsClusterIT {
                 if (file.toString().endsWith(".lock")) continue;
                 String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
                 if (bytes.contains(text)
-                        || (bytes.startsWith("LYNSESEG") && decode(file).contains(text)))
+                        || (bytes.startsWith(SEGMENT_MAGIC) && decodeAll(bytes).contains(text)))
                     found.add(file);
             }
         }
         return found;
+    }
+
+    /** Returns the events of a segment, or of all segments of a pack. */
+    private String decodeAll(String bytes) throws IOException {
+        var text = new StringBuilder();
+        Path file = unpacked.resolve("segment");
+        for (String segment : bytes.split("(?=" + SEGMENT_MAGIC + ")", -1)) {
+            Files.writeString(file, segment, StandardCharsets.ISO_8859_1);
+            text.append(decode(file));
+        }
+        return text.toString();
     }
 
     private static String decode(Path file) throws IOException {
