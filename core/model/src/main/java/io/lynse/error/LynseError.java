@@ -98,7 +98,7 @@ public sealed interface LynseError {
         @Override
         public String message() {
             return "the collection is switching to its new shards; retry the request. If the error"
-                       + " persists, check lynse status for an incomplete shard";
+                    + " persists, check lynse status for an incomplete shard";
         }
     }
 

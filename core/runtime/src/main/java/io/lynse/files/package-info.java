@@ -1,4 +1,4 @@
-/** Operations on the files that hold data: permissions, fsync, closing and recursive deletion. */
+/** Operations on files: permissions, fsync, closing, recursive deletion and reading CA bundles. */
 @NullMarked
 package io.lynse.files;
 

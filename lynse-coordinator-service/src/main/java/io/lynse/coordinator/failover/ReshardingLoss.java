@@ -20,7 +20,7 @@ public final class ReshardingLoss {
     private static final int NAMES_MAX = 10;
     private static final String CONSEQUENCE =
             ", the group's shard rejects requests until it is repaired. Unless the old shards of a"
-                + " resharding still exist, rows of any age can be lost";
+                    + " resharding still exist, rows of any age can be lost";
 
     private ReshardingLoss() {}
 

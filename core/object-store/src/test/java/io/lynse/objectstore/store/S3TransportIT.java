@@ -15,7 +15,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
-import io.lynse.net.CaBundle;
+import io.lynse.files.CaBundle;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
 import io.lynse.testkit.process.Certificate;

@@ -1,6 +1,6 @@
 package io.lynse.cli.client;
 
-import io.lynse.net.CaBundle;
+import io.lynse.files.CaBundle;
 
 import org.jspecify.annotations.Nullable;
 

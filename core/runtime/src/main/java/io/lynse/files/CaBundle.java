@@ -1,4 +1,4 @@
-package io.lynse.net;
+package io.lynse.files;
 
 import org.jspecify.annotations.Nullable;
 
