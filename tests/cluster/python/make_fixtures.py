@@ -6,7 +6,7 @@ Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
 lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
-multivectors-cluster.zip or resharding.zip. The default is all of them.
+multivectors-cluster.zip, resharding.zip or loads.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -56,6 +56,7 @@ GRAPH_ROWS_PER_GROUP = 2_200  # A node builds no graph for fewer than 2,048 rows
 BLOCK_EVENTS = 250  # This many lines exceed the flush threshold of start_log_node, so they seal a block.
 ZSTD_MAGIC = bytes.fromhex("28b52ffd")
 CHANGE_SAVED_OBJECT, DROP_STREAM, APPLY_RETENTION, DELETE_EVENTS, REPLACE_REMOTE_BLOCK = 28, 37, 38, 39, 40  # log.proto
+CREATE_HIDDEN_COLLECTION, DEFINE_HIDDEN_COLLECTION, SWITCH_COLLECTION = 51, 52, 53
 TIMEOUT_SECONDS = 180
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -1520,6 +1521,38 @@ def make_resharding(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"host": HOST, "port": port, "exchanges": exchanges})
 
 
+def make_loads(servers: Servers, archive: Path) -> None:
+    """Two collections that a snapshot has replaced. One load is in the checkpoint, and the other is only in the log."""
+    def catalogs() -> list[bytes]:
+        return [path.read_bytes() for path in servers.folder.glob("node/catalog*") if path.suffix != ".tmp"]
+
+    flushed, logged = Collection(NODE_PORT, "flushed"), Collection(NODE_PORT, "log_only")
+    start_log_node(servers)
+    call(NODE_PORT, "/create_database", {"database_name": DATABASE})
+    flushed.create("float32")
+    logged.call("/required_collection", dim=DIMENSION, dtypes="float16", language="en")
+    exchanges = []
+    for collection in (flushed, logged):
+        collection.write("/add", mixed_ids(0, 40))
+        collection.delete(mixed_ids(10, 14))
+        collection.call("/snapshot_collection", snapshot_path=collection.name)
+        exchanges += collection.record()
+        collection.write("/add", mixed_ids(40, 50))  # The load discards these rows.
+    exchanges.append(exchange(NODE_PORT, "/show_collections", {"database_name": DATABASE}))
+    flushed.call("/restore_collection", snapshot_path=flushed.name, overwrite=True)
+    servers.stop()
+
+    start_log_node(servers)
+    nodes = {"node": graphless_node_state("node", NODE_PORT)}
+    before = catalogs()
+    logged.call("/restore_collection", snapshot_path=logged.name, overwrite=True)
+    servers.kill()  # A switch starts a checkpoint.
+    require(bool(before) and before == catalogs(), "the last load was flushed; run the script again")
+    require({CREATE_HIDDEN_COLLECTION, DEFINE_HIDDEN_COLLECTION, SWITCH_COLLECTION}
+            & unflushed_entry_types(servers.folder) > {SWITCH_COLLECTION}, "the log does not have the load")
+    write_archive(servers.folder, archive, {"nodes": nodes, "exchanges": exchanges})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1528,7 +1561,7 @@ def main() -> None:
               "changes-node.zip": make_changes_node, "changes-cluster.zip": make_changes_cluster,
               "lifecycle-node.zip": make_lifecycle_node, "lifecycle-cluster.zip": make_lifecycle_cluster,
               "indexes.zip": make_indexes, "options.zip": make_options, "logql-rules.zip": make_logql_rules,
-              "loki-pushes.zip": make_loki_pushes, "resharding.zip": make_resharding,
+              "loki-pushes.zip": make_loki_pushes, "resharding.zip": make_resharding, "loads.zip": make_loads,
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):

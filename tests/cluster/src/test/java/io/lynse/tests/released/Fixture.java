@@ -48,7 +48,7 @@ record Fixture(Path root, JsonNode expected) {
     static final List<String> STREAM_VERSIONS = List.of("v3");
 
     /** The format versions that have an archive of a node with an object store. */
-    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4");
+    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4", "v15");
 
     /** The format versions that have a node and a cluster with attached vectors and blobs. */
     static final List<String> ATTACHMENT_VERSIONS = List.of("v5");
@@ -84,6 +84,9 @@ record Fixture(Path root, JsonNode expected) {
 
     /** The format versions that have a cluster with finished and unfinished reshardings. */
     static final List<String> RESHARDING_VERSIONS = List.of("v13");
+
+    /** The format versions that have a node with snapshots loaded through hidden collections. */
+    static final List<String> LOAD_VERSIONS = List.of("v14");
 
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;

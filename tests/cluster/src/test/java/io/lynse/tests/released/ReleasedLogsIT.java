@@ -51,6 +51,10 @@ class ReleasedLogsIT {
     @FieldSource("io.lynse.tests.released.Fixture#OBJECT_STORE_VERSIONS")
     void remoteBlocksOpenAfterAnUpgradeInPlaceAndSurviveASweep(String version) throws IOException {
         Fixture fixture = unpackInPlace(version, "object-store.zip");
+        // A stored claim identifies the unpacked directory as a copy, which may not write.
+        if (Files.exists(tempDir.resolve("node/node.id.claim"))) {
+            Files.createFile(tempDir.resolve("node/node.id.takeover"));
+        }
 
         try (Server node = startWithStore("node", Map.of())) {
             // The second backup supersedes the release's restore point, so the sweep can delete it.

@@ -139,6 +139,18 @@ class ReleasedNodeIT {
     }
 
     @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#LOAD_VERSIONS")
+    void loadedSnapshotsOpenFromTheCheckpointAndTheLog(String version) throws IOException {
+        Fixture fixture = Fixture.unpack(version, "loads.zip", tempDir);
+        Path directory = tempDir.resolve("node");
+        Files.delete(directory.resolve("node.place"));
+        try (Server node = Server.node(directory)) {
+            fixture.assertRecovered("node", node);
+            fixture.assertSameResponses(node.api(), _ -> true);
+        }
+    }
+
+    @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
     void aBackupOpensFromItsPinnedCheckpoint(String version) throws IOException {
         Fixture fixture = Fixture.unpack(version, "node.zip", tempDir);
