@@ -74,6 +74,11 @@ final class S3Errors {
                                     + "Set storage.s3_region to "
                                     + bucketRegion(response).orElse("the bucket's region")
                                     + ".");
+            case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" ->
+                    unavailable(
+                            "the bucket is full"
+                                    + detail
+                                    + "Raise its quota, or delete backups or data.");
             case "RequestTimeTooSkewed" ->
                     misconfigured(
                             "this node's clock differs from the server's"

@@ -16,10 +16,11 @@ class S3ErrorsTest {
     @ParameterizedTest
     @CsvSource({
         "403, AccessDenied, MISCONFIGURED, kms:GenerateDataKey",
+        "403, QuotaExceeded, UNAVAILABLE, the bucket is full",
         "400, KMS.DisabledException, MISCONFIGURED, kms:Decrypt",
         "400, KMS.ThrottlingException, UNAVAILABLE, Bucket Keys"
     })
-    void failureOfAKmsKeyNamesItsFix(int status, String code, StoreFailure failure, String fix) {
+    void aRefusalNamesItsFix(int status, String code, StoreFailure failure, String fix) {
         ObjectStoreException explained =
                 S3Errors.explain(
                         new S3Bucket("bucket", "us-east-1", "", null, false),
