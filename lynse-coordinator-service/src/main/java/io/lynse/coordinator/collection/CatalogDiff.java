@@ -31,9 +31,10 @@ import java.util.stream.Collectors;
  * Computes the changes that make a primary's catalog match the cluster metadata.
  *
  * <p>A node can join the cluster only while it is empty. A collection that is on the primary but
- * not in the metadata has therefore been dropped, unless the metadata never allocated its id. In
- * that case the metadata is older than the group, for example because the owners were restored from
- * a backup. Nothing may be changed then, because a drop would delete acknowledged rows.
+ * not in the metadata has therefore been dropped, unless the metadata never allocated its id, or
+ * allocated it to other groups only. In that case the metadata is older than the group, for example
+ * because the owners were restored from a backup. Nothing may be changed then, because a drop would
+ * delete acknowledged rows.
  *
  * <p>An {@linkplain IncompleteShards incomplete shard} is neither created nor opened, and the group
  * keeps its old shards of that collection.
@@ -53,7 +54,8 @@ final class CatalogDiff {
         /**
          * The group has collections that are newer than the metadata.
          *
-         * @param unknown collection ids that the metadata has not allocated, in ascending order
+         * @param unknown collection ids that the metadata has not allocated to the group, in
+         *     ascending order
          */
         record MetadataIsOlder(List<CollectionId> unknown) implements Comparison {}
     }
@@ -65,10 +67,19 @@ final class CatalogDiff {
      *     never mistaken for a dropped one
      */
     static Comparison between(ClusterImage image, ShardGroupId group, GroupCatalog actual) {
+        Set<CollectionId> elsewhere =
+                image.collections().values().stream()
+                        .flatMap(collection -> collection.generations().stream())
+                        .filter(generation -> !generation.table().groups().contains(group))
+                        .map(Generation::id)
+                        .collect(Collectors.toSet());
         List<CollectionId> unknown =
                 actual.collections().stream()
                         .map(CollectionInfo::id)
-                        .filter(id -> id.value() >= image.nextCollectionId())
+                        .filter(
+                                id ->
+                                        id.value() >= image.nextCollectionId()
+                                                || elsewhere.contains(id))
                         .sorted(Comparator.comparingLong(CollectionId::value))
                         .toList();
         return unknown.isEmpty()

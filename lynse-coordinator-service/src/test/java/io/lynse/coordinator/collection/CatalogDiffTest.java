@@ -154,6 +154,15 @@ class CatalogDiffTest {
                                 List.of(new CollectionId(10), new CollectionId(12))));
     }
 
+    /** Restored metadata has allocated id 2 again, for sg0, while sg1 was down. */
+    @Test
+    void keepsACollectionWhoseIdWasReusedForOtherGroups() {
+        GroupCatalog actual = catalog(List.of("db"), info(2, "newer", null, null));
+
+        assertThat(CatalogDiff.between(IMAGE, new ShardGroupId("sg1"), actual))
+                .isEqualTo(new Comparison.MetadataIsOlder(List.of(new CollectionId(2))));
+    }
+
     private static GroupCatalog catalog(List<String> databases, CollectionInfo... collections) {
         return new GroupCatalog(databases, List.of(collections), Map.of());
     }
