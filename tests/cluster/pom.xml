@@ -165,7 +165,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun,GrowthUpgradeRun,AllFeaturesUpgradeRun</test>
+        <test>UpgradeRun,EqualNodeUpgradeRun,RetentionUpgradeRun,GrowthUpgradeRun,AllFeaturesUpgradeRun,RollbackUpgradeRun</test>
       </properties>
     </profile>
     <!-- mvn -Pcosts verify -->

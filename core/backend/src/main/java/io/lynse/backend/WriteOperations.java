@@ -62,7 +62,8 @@ public interface WriteOperations {
             Deadline deadline);
 
     /**
-     * Returns whether every member that stores a collection can apply a {@link RowChange.Sequence}.
+     * Returns whether an adapter may merge writes into a {@link RowChange.Sequence}. During an
+     * upgrade, that entry could stop a member or prevent a rollback.
      */
     default boolean acceptsSequences(CollectionName name) {
         return true;

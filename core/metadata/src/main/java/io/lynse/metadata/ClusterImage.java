@@ -35,8 +35,8 @@ import java.util.TreeSet;
  * @param lease the coordinator lease
  * @param coordinators the coordinators, in order of first announcement
  * @param topology the hosts of a cluster of equal nodes, or null in other layouts
- * @param formatLevel the format level that all processes were confirmed to support; 0 until the
- *     first use of a feature of {@link FormatLevel#ATTACHMENTS}
+ * @param formatLevel the format level that all processes were confirmed to support. The first use
+ *     of a feature and the finalization of an upgrade raise it.
  * @param logSettings null until they are recorded. An owner of release 0.2.0 drops them, so no
  *     {@link Decision} may depend on them.
  */
@@ -231,6 +231,24 @@ public record ClusterImage(
                         ? null
                         : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
                 formatLevel,
+                logSettings);
+    }
+
+    /** Returns this first image of a cluster with another format level. */
+    public ClusterImage withFormatLevel(int level) {
+        return new ClusterImage(
+                clusterId,
+                metaEpoch,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                groups,
+                nextCollectionId,
+                lease,
+                coordinators,
+                topology,
+                level,
                 logSettings);
     }
 

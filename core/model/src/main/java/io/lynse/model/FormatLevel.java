@@ -46,7 +46,7 @@ public final class FormatLevel {
     /** Also hidden collections, which a snapshot fills before they replace a collection. */
     public static final int ATOMIC_LOADS = 10;
 
-    /** Also packs in the object store. The metadata never records this level. */
+    /** Also packs in the object store. Only the finalization of an upgrade starts them. */
     public static final int PACKS = 11;
 
     /** The level of this build. */

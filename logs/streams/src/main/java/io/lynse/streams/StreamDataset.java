@@ -225,6 +225,11 @@ public final class StreamDataset implements Dataset, EventSource {
         return collection != null;
     }
 
+    /** Returns whether the replica already stores the content ids of Loki entries. */
+    public boolean usesContentIds() {
+        return table.usesContentIds();
+    }
+
     /** Returns the number of streams that count toward the limit. Does not block. */
     public int streamCount() {
         return table.streamCount();

@@ -9,6 +9,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.Release;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -32,7 +33,7 @@ final class JoinValidator {
      * @param field the request field that names the node
      * @param group the group to join; a former member of this group may keep its data
      * @throws LynseException InvalidArgument if the node does not respond; Conflict if it belongs
-     *     elsewhere or has standalone data
+     *     elsewhere, has standalone data or runs too old a release
      */
     void validate(
             String field,
@@ -107,6 +108,13 @@ final class JoinValidator {
                             + " of this cluster: to join another group, it must start with a new,"
                             + " empty data directory. Keep the present directory until its group is"
                             + " healthy");
+        }
+        if (report.formatLevel() < image.formatLevel()) {
+            throw GroupLookup.conflict(
+                    node
+                            + " cannot read the formats of this cluster: upgrade it to release "
+                            + Release.oldestWith(image.formatLevel()).version()
+                            + " or later");
         }
     }
 

@@ -2,6 +2,7 @@ package io.lynse.coordinator.app;
 
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamDistribution;
+import io.lynse.backend.status.Upgrade;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.reshard.IncompleteShardMonitor;
@@ -29,6 +30,7 @@ final class ClusterSummaryController {
     private final RestoreService restores;
     private final StreamCensus streams;
     private final LogSettingsService logSettings;
+    private final Upgrade upgrade;
     private final ReshardingOverview reshardings;
     private final IncompleteShardMonitor incompleteShards;
     private final @Nullable HostStatusJson hosts;
@@ -44,6 +46,7 @@ final class ClusterSummaryController {
             RestoreService restores,
             StreamCensus streams,
             LogSettingsService logSettings,
+            Upgrade upgrade,
             ReshardingOverview reshardings,
             IncompleteShardMonitor incompleteShards,
             @Nullable HostStatusJson hosts) {
@@ -52,6 +55,7 @@ final class ClusterSummaryController {
         this.restores = restores;
         this.streams = streams;
         this.logSettings = logSettings;
+        this.upgrade = upgrade;
         this.reshardings = reshardings;
         this.incompleteShards = incompleteShards;
         this.hosts = hosts;
@@ -71,6 +75,7 @@ final class ClusterSummaryController {
         distribution.addTo(data, image.visibleCollections().size());
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         data.put("retention", logSettings.status().toJson());
+        upgrade.status().ifPresent(status -> status.addTo(data));
         reshardings.addTo(data, image);
         if (incompleteShards.hasIncompleteShards()) data.replace("status", "healthy", "degraded");
         return Map.of("data", data);

@@ -24,6 +24,8 @@ import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.Switchover;
 import io.lynse.coordinator.format.FormatGate;
+import io.lynse.coordinator.format.InitialLevel;
+import io.lynse.coordinator.format.LevelSurvey;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.DepartedNodePruner;
 import io.lynse.coordinator.health.NodeBreaker;
@@ -76,6 +78,7 @@ import org.springframework.context.annotation.Import;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.UUID;
 
 /**
@@ -147,13 +150,25 @@ public class CoordinatorNode {
                                     settings.owners(),
                                     randomId(),
                                     node -> shards.at(node.uri()).owner())
-                            .formingFrom(new StoredFormation(settings.cluster(), store, restore));
+                            .formingFrom(
+                                    new StoredFormation(
+                                            settings.cluster(),
+                                            store,
+                                            restore,
+                                            initialLevel(settings, shards)));
             return StartupInterrupter.runInterruptibly(
                     () -> owners.connect(cache, Deadline.after(settings.ownersWait())));
         } catch (RuntimeException failure) {
             cache.close();
             throw failure;
         }
+    }
+
+    private static InitialLevel initialLevel(CoordinatorSettings settings, ShardClients shards) {
+        var nodes = new ArrayList<>(settings.cluster().nodes());
+        nodes.addAll(settings.owners());
+        boolean equalNodes = settings.cluster().hostLayout() != null;
+        return new InitialLevel(() -> LevelSurvey.take(nodes, equalNodes, shards));
     }
 
     @Bean

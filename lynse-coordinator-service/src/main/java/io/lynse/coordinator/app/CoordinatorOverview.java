@@ -1,17 +1,22 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.backend.status.Upgrade;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterInventory;
 import io.lynse.coordinator.events.EventRecorder;
+import io.lynse.coordinator.format.ClusterUpgrade;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.history.EventHistory;
 import io.lynse.http.history.HistoryController;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.InventoryController;
+import io.lynse.http.upgrade.UpgradeController;
+import io.lynse.http.upgrade.UpgradeMetrics;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -32,6 +37,21 @@ class CoordinatorOverview {
     @Bean
     InventoryController inventoryController(CollectionInventory inventory) {
         return new InventoryController(inventory);
+    }
+
+    @Bean
+    Upgrade upgrade(MetadataAuthority authority, ClusterHealth health, ShardClients shards) {
+        return new ClusterUpgrade(authority, health, shards);
+    }
+
+    @Bean
+    UpgradeController upgradeController(Upgrade upgrade) {
+        return new UpgradeController(upgrade);
+    }
+
+    @Bean
+    UpgradeMetrics upgradeMetrics(Upgrade upgrade) {
+        return new UpgradeMetrics(upgrade);
     }
 
     @Bean

@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamSizes;
+import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.coordinator.config.CoordinatorSettings;
@@ -121,6 +122,7 @@ class CoordinatorStreams {
             LogSettingsService settings,
             RestoreService restores,
             ReshardingOverview reshardings,
+            Upgrade upgrade,
             IncompleteShardMonitor incompleteShards,
             ObjectProvider<HostStatusJson> hosts) {
         var census =
@@ -135,6 +137,7 @@ class CoordinatorStreams {
                 restores,
                 census,
                 settings,
+                upgrade,
                 reshardings,
                 incompleteShards,
                 hosts.getIfAvailable());

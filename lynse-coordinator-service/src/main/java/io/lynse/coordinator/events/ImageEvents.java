@@ -38,6 +38,8 @@ final class ImageEvents {
             if (hosts(after).containsKey(name)) continue;
             addForNode(EventType.NODE_REMOVED, name, "Node %s was removed from the cluster.");
         }
+        if (after.formatLevel() > before.formatLevel())
+            events.add(ClusterEvent.ofFormatLevel(after.formatLevel()));
         events.addAll(ReshardingEvents.between(before, after));
         return List.copyOf(events);
     }

@@ -17,7 +17,6 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
@@ -76,7 +75,6 @@ final class GroupMonitor {
     private boolean formed;
     private boolean hasData;
     private boolean settled;
-    private boolean packsSupported;
     // By address: when the first probe failed, for a member that has never responded.
     private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
     // By address: since when a node has responded without being bound.
@@ -181,15 +179,9 @@ final class GroupMonitor {
         if (dueProbes.isEmpty() || (!roundStarted && holdsProbes())) return List.of();
         ClusterImage image = context.authority().image();
         ShardGroupImage group = image.group(id);
-        if (!packsSupported)
-            packsSupported = context.health().isSupportedEverywhere(FormatLevel.PACKS, image);
         var assignment =
                 new GroupAssignment(
-                        image,
-                        group,
-                        context.coordinatorUri(),
-                        context.authority().owners(),
-                        packsSupported);
+                        image, group, context.coordinatorUri(), context.authority().owners());
         var requests = new ArrayList<NodeProbe.Request>();
         for (MemberImage due : dueProbes) requests.add(request(latest(due, group), assignment));
         dueProbes.clear();

@@ -10,6 +10,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.Release;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.slf4j.Logger;
@@ -81,6 +82,14 @@ public final class FormatGate {
         } catch (LynseException unsupported) {
             return false;
         }
+    }
+
+    /**
+     * Like {@link #allowsEntries}, for a format that the request has not asked for. Such a format
+     * must not prevent a rollback, so it never raises the recorded level.
+     */
+    public boolean allowsImplicitEntries(int level, Set<ShardGroupId> targets) {
+        return authority.image().formatLevel() >= level && allowsEntries(level, targets);
     }
 
     /**
@@ -188,6 +197,10 @@ public final class FormatGate {
             if (!hasReportedAsMember(image, owner, level)) requireOwner(level, owner, deadline);
         }
         authority.propose(new Command.RaiseFormatLevel(level), deadline);
+        log.atInfo()
+                .addKeyValue("format_level", level)
+                .addKeyValue("oldest_release", Release.oldestWith(level).version())
+                .log("format level raised by the first use of a feature");
     }
 
     private boolean hasReportedAsMember(ClusterImage image, NodeAddress owner, int level) {

@@ -139,14 +139,6 @@ public final class ClusterHealth {
         return Optional.ofNullable(formatLevels.get(uri));
     }
 
-    /** Returns whether every member and every coordinator has reported a format level. */
-    public boolean isSupportedEverywhere(int level, ClusterImage image) {
-        return image.coordinators().values().stream().allMatch(each -> each.formatLevel() >= level)
-                && image.groups().values().stream()
-                        .flatMap(group -> group.members().stream())
-                        .allMatch(member -> formatLevels.getOrDefault(member.uri(), 0) >= level);
-    }
-
     /** Records that this coordinator has an object store from which it can restore a group. */
     public void enableRestoreAdvice() {
         advisesRestore = true;

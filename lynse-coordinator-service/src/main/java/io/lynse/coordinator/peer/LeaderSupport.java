@@ -3,7 +3,6 @@ package io.lynse.coordinator.peer;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.FormatLevel;
 
@@ -11,6 +10,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Duration;
+import java.util.stream.Collectors;
 
 /** Rejects requests that could be forwarded to an older leader, which would ignore an option. */
 public final class LeaderSupport {
@@ -33,7 +33,18 @@ public final class LeaderSupport {
             require(image, FormatLevel.RESHARDING, "resharding");
         } else if (path.equals("/cluster/set-replication-factor")) {
             require(image, FormatLevel.RESHARDING, "changes of the replication factor");
+        } else if (path.equals("/cluster/finalize-upgrade") && !hasCurrentLeader(image)) {
+            require(image, FormatLevel.LATEST, "finalize-upgrade");
         }
+    }
+
+    /** A current leader also names the outdated shard nodes in its refusal. */
+    private static boolean hasCurrentLeader(ClusterImage image) {
+        return image.coordinators().values().stream()
+                .anyMatch(
+                        each ->
+                                each.process().equals(image.lease().holder())
+                                        && each.formatLevel() >= FormatLevel.LATEST);
     }
 
     static void require(ClusterImage image, int level, String feature) {
@@ -43,15 +54,17 @@ public final class LeaderSupport {
                 && !image.coordinators().containsKey(leader)) {
             throw unsupported(feature, "the leading coordinator has not reported its version yet");
         }
-        for (CoordinatorImage coordinator : image.coordinators().values()) {
-            if (coordinator.formatLevel() < level) {
-                throw unsupported(
-                        feature,
-                        "the coordinator "
-                                + coordinator.uri()
-                                + " runs an older version; upgrade that node");
-            }
-        }
+        String outdated =
+                image.coordinators().values().stream()
+                        .filter(each -> each.formatLevel() < level)
+                        .map(
+                                each ->
+                                        "the coordinator "
+                                                + each.uri()
+                                                + " runs an older version; upgrade that node")
+                        .distinct()
+                        .collect(Collectors.joining("; "));
+        if (!outdated.isEmpty()) throw unsupported(feature, outdated);
     }
 
     private static boolean hasMultivectorFlag(byte[] body) {

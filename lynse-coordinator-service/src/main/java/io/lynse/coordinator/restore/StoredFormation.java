@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -52,12 +53,23 @@ public final class StoredFormation implements FirstImageSource {
     private final ClusterConfig cluster;
     private final @Nullable ObjectStore store;
     private final RestoreSettings settings;
+    private final IntSupplier initialLevel;
 
+    /**
+     * Creates the source.
+     *
+     * @param initialLevel the format level of an empty cluster. A restore keeps the level of its
+     *     source, because older nodes may still use the prefix.
+     */
     public StoredFormation(
-            ClusterConfig cluster, ConfiguredStore configured, RestoreSettings settings) {
+            ClusterConfig cluster,
+            ConfiguredStore configured,
+            RestoreSettings settings,
+            IntSupplier initialLevel) {
         this.cluster = cluster;
         this.store = configured.store().orElse(null);
         this.settings = settings;
+        this.initialLevel = initialLevel;
     }
 
     @Override
@@ -68,10 +80,8 @@ public final class StoredFormation implements FirstImageSource {
     @Override
     public ClusterImage create(UUID raftGroup) {
         ClusterImage fresh = cluster.firstImage(UUID.randomUUID().toString());
-        return withStore(
-                () ->
-                        source().map(selection -> restored(raftGroup, fresh, selection))
-                                .orElse(fresh));
+        return withStore(() -> source().map(selection -> restored(raftGroup, fresh, selection)))
+                .orElseGet(() -> fresh.withFormatLevel(initialLevel.getAsInt()));
     }
 
     /** Returns the state to restore, or empty if the cluster starts without data. */

@@ -3,6 +3,7 @@ package io.lynse.coordinator.shardclient;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.wire.v1.GroupView;
 import io.lynse.wire.v1.MemberRef;
@@ -18,19 +19,9 @@ import java.util.List;
  *     coordinator
  * @param owners addresses of the metadata owners, to which a primary proposes changes of its
  *     in-sync set
- * @param packsSupported whether every process is known to support packs in the object store
  */
 public record GroupAssignment(
-        ClusterImage image,
-        ShardGroupImage group,
-        String coordinatorUri,
-        List<String> owners,
-        boolean packsSupported) {
-
-    public GroupAssignment(
-            ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
-        this(image, group, coordinatorUri, owners, false);
-    }
+        ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
 
     public GroupAssignment {
         owners = List.copyOf(owners);
@@ -39,7 +30,7 @@ public record GroupAssignment(
     ProbeRequest probeRequest(NodeAddress member) {
         return ProbeRequest.newBuilder()
                 .setView(message())
-                .setPacksSupported(packsSupported)
+                .setPacksSupported(image.formatLevel() >= FormatLevel.PACKS)
                 .setUri(member.uri())
                 .setLeaseEpoch(image.lease().epoch().value())
                 .build();

@@ -11,6 +11,7 @@ import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
@@ -206,9 +207,9 @@ public final class ClusterLogBackend
         boolean sendsIds =
                 ingest.parts().stream()
                         .filter(IngestPart::hasIds)
-                        .map(part -> part.idKind().formatLevel())
+                        .map(IngestPart::idKind)
                         .distinct()
-                        .allMatch(level -> gate.allowsEntries(level, partsByGroup.keySet()));
+                        .allMatch(kind -> allowsIds(kind, partsByGroup.keySet()));
         // With another group count or rotation, a write id stands for other events.
         int[] layout = rotation == 0 ? new int[] {ids.size()} : new int[] {ids.size(), rotation};
         var entries =
@@ -221,6 +222,14 @@ public final class ClusterLogBackend
         entries.report().setRotation(rotation);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         return new RoutedIngest(partsByGroup, entries);
+    }
+
+    /** A client asks for deduplication with its own ids, whereas the server adds content ids. */
+    private boolean allowsIds(IdKind kind, Set<ShardGroupId> targets) {
+        return switch (kind) {
+            case GIVEN -> gate.allowsEntries(kind.formatLevel(), targets);
+            case CONTENT -> gate.allowsImplicitEntries(kind.formatLevel(), targets);
+        };
     }
 
     /**
@@ -311,11 +320,6 @@ public final class ClusterLogBackend
      */
     void requireRuleSupport(Deadline deadline) {
         gate.requireEverywhere(FormatLevel.LOG_LIFECYCLE, deadline);
-    }
-
-    /** Records the format level, because an older coordinator would ignore the time slices. */
-    void requireSliceSupport(Deadline deadline) {
-        gate.requireEverywhere(FormatLevel.RESHARDING, deadline);
     }
 
     @Override

@@ -219,11 +219,11 @@ public final class ClusterLogDeployment implements LogDeployment {
                 && nextRecord.passed();
     }
 
-    /** The slices prevent a rollback, so they wait until the first push has recorded its level. */
+    /** An older coordinator would ignore the slices, so they wait for the recorded level. */
     @Override
     public boolean isReadyForSlices() {
         ClusterImage image = authority.image();
-        return image.formatLevel() >= FormatLevel.LOKI
+        return image.formatLevel() >= FormatLevel.RESHARDING
                 && backend.allNodesRotate()
                 && image.groups().values().stream()
                         .flatMap(group -> group.members().stream())
@@ -233,9 +233,6 @@ public final class ClusterLogDeployment implements LogDeployment {
     @Override
     public void record(LogSettings requested, Deadline deadline) {
         if (!requested.rules().isEmpty()) backend.requireRuleSupport(deadline);
-        if (requested.slicedFromMillis() != 0
-                && authority.image().formatLevel() < FormatLevel.RESHARDING)
-            backend.requireSliceSupport(deadline);
         ClusterImage image = authority.confirmedImage(deadline);
         requireUpgraded(image);
         // The request may be based on an older image, and must not move the start of the slices.

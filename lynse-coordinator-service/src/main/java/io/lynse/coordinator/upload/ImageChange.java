@@ -20,6 +20,7 @@ enum ImageChange {
     static ImageChange between(ClusterImage stored, ClusterImage current) {
         boolean sameSchema =
                 stored.bucketCount() == current.bucketCount()
+                        && stored.formatLevel() == current.formatLevel()
                         && stored.durability().equals(current.durability())
                         && Objects.equals(stored.logSettings(), current.logSettings())
                         && stored.nextCollectionId() == current.nextCollectionId()

@@ -90,9 +90,10 @@ public final class RowChangeService {
                         + replace.rows().fields().bytes().remaining());
     }
 
-    /** Returns whether all groups of a collection are known to support sequences. Never waits. */
+    /** Returns whether sequences are enabled on all groups of a collection. Never waits. */
     public boolean acceptsSequences(CollectionImage collection) {
-        return gate.allowsEntries(FormatLevel.SCORERS, Set.copyOf(collection.table().groups()));
+        return gate.allowsImplicitEntries(
+                FormatLevel.SCORERS, Set.copyOf(collection.table().groups()));
     }
 
     private static boolean extendsRows(RowChange change) {

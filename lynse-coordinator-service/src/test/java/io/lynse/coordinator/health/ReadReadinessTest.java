@@ -3,17 +3,11 @@ package io.lynse.coordinator.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.metadata.ClusterImage;
-import io.lynse.metadata.CoordinatorImage;
-import io.lynse.metadata.Durability;
-import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
-import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionId;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -79,22 +73,6 @@ class ReadReadinessTest {
         assertThat(isReadyAfter(reply().setFormatLevel(7))).isFalse();
         assertThat(isReadyAfter(reply().setFormatLevel(8))).isTrue();
         assertThat(isReadyAfter(reply().setFormatLevel(9))).isTrue();
-    }
-
-    @Test
-    void packsNeedEveryMemberAndEveryCoordinator() {
-        int level = FormatLevel.PACKS;
-        ClusterImage image = ClusterImage.initial("c", 16, Durability.DEFAULT, List.of(GROUP));
-        probe(A, reply().setFormatLevel(level));
-        assertThat(health.isSupportedEverywhere(level, image)).isFalse();
-        probe(B, reply().setFormatLevel(level - 1));
-        assertThat(health.isSupportedEverywhere(level, image)).isFalse();
-        probe(B, reply().setFormatLevel(level));
-        assertThat(health.isSupportedEverywhere(level, image)).isTrue();
-        var older =
-                new CoordinatorImage(new LeaseImage.Holder("c", "x"), "http://c:1", 1, level - 1);
-        image = image.apply(new MetadataRecord.CoordinatorAnnounced(older));
-        assertThat(health.isSupportedEverywhere(level, image)).isFalse();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.FormatLevel;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
@@ -40,7 +41,10 @@ class StoredFormationIT {
         Path root = directory.resolve("store");
         var formation =
                 new StoredFormation(
-                        CLUSTER, ConfiguredStore.of(new DirectoryObjectStore(root)), NO_RESTORE);
+                        CLUSTER,
+                        ConfiguredStore.of(new DirectoryObjectStore(root)),
+                        NO_RESTORE,
+                        () -> FormatLevel.LATEST);
         assertThat(formation.create(UUID.randomUUID()).groups()).hasSize(1);
         Files.delete(root);
         assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
@@ -61,7 +65,12 @@ class StoredFormationIT {
                                             "timed out",
                                             null);
                                 });
-        var formation = new StoredFormation(CLUSTER, ConfiguredStore.of(unreachable), NO_RESTORE);
+        var formation =
+                new StoredFormation(
+                        CLUSTER,
+                        ConfiguredStore.of(unreachable),
+                        NO_RESTORE,
+                        () -> FormatLevel.LATEST);
         assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
@@ -77,7 +86,11 @@ class StoredFormationIT {
                         ConfiguredStore.NONE,
                         ConfiguredStore.of(new DirectoryObjectStore(directory)))) {
             var formation =
-                    new StoredFormation(CLUSTER, store, new RestoreSettings(true, "", false));
+                    new StoredFormation(
+                            CLUSTER,
+                            store,
+                            new RestoreSettings(true, "", false),
+                            () -> FormatLevel.LATEST);
             assertThatThrownBy(formation::verify)
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("--restore-from-bucket");

@@ -3,6 +3,7 @@ package io.lynse.shard.app;
 import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamSizes;
+import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.http.alert.AlertRoutes;
@@ -105,6 +106,7 @@ class ShardNodeStreams {
     @Bean
     StandaloneStatusController standaloneStatusController(
             StandaloneRestore restore,
+            Upgrade upgrade,
             MemberRuntime member,
             StandaloneLogBackend backend,
             LogSettingsService settings) {
@@ -113,6 +115,7 @@ class ShardNodeStreams {
                 member.engine(),
                 new StreamCensus(backend::shards, _ -> true, StreamSizes.byQuery(), () -> 1),
                 settings,
+                upgrade,
                 member.uploader());
     }
 

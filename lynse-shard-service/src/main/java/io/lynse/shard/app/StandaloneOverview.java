@@ -1,12 +1,16 @@
 package io.lynse.shard.app;
 
+import io.lynse.backend.status.Upgrade;
 import io.lynse.engine.Engine;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.history.EventHistory;
 import io.lynse.http.history.HistoryController;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.InventoryController;
+import io.lynse.http.upgrade.UpgradeController;
+import io.lynse.http.upgrade.UpgradeMetrics;
 import io.lynse.shard.database.EngineInventory;
+import io.lynse.shard.membership.NodeMembership;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -32,8 +36,27 @@ class StandaloneOverview {
     }
 
     @Bean
-    HistoryController historyController(Engine engine, ActivityHistory activity) {
-        return new HistoryController(
-                new EventHistory(engine.nodeId().value(), InstantSource.system()), activity);
+    Upgrade upgrade(Engine engine, NodeMembership membership, EventHistory events) {
+        return new StandaloneUpgrade(engine, membership, events);
+    }
+
+    @Bean
+    UpgradeController upgradeController(Upgrade upgrade) {
+        return new UpgradeController(upgrade);
+    }
+
+    @Bean
+    UpgradeMetrics upgradeMetrics(Upgrade upgrade) {
+        return new UpgradeMetrics(upgrade);
+    }
+
+    @Bean
+    EventHistory eventHistory(Engine engine) {
+        return new EventHistory(engine.nodeId().value(), InstantSource.system());
+    }
+
+    @Bean
+    HistoryController historyController(EventHistory events, ActivityHistory activity) {
+        return new HistoryController(events, activity);
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.shard.app;
 import io.lynse.backend.status.MemorySummary;
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamDistribution;
+import io.lynse.backend.status.Upgrade;
 import io.lynse.backend.status.UploadSummary;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
@@ -30,6 +31,7 @@ final class StandaloneStatusController {
     private final Engine engine;
     private final StreamCensus streams;
     private final LogSettingsService logSettings;
+    private final Upgrade upgrade;
     private final CheckpointUploader uploader;
 
     StandaloneStatusController(
@@ -37,11 +39,13 @@ final class StandaloneStatusController {
             Engine engine,
             StreamCensus streams,
             LogSettingsService logSettings,
+            Upgrade upgrade,
             CheckpointUploader uploader) {
         this.restore = restore;
         this.engine = engine;
         this.streams = streams;
         this.logSettings = logSettings;
+        this.upgrade = upgrade;
         this.uploader = uploader;
     }
 
@@ -58,6 +62,7 @@ final class StandaloneStatusController {
         distribution.addTo(data, serving ? engine.catalog().collections().size() : 0);
         uploader.report().ifPresent(report -> summary(report).addTo(data));
         data.put("retention", logSettings.status().toJson());
+        upgrade.status().ifPresent(status -> status.addTo(data));
         return Map.of("data", data);
     }
 

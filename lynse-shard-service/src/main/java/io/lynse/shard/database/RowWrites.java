@@ -11,6 +11,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.HybridClock;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
@@ -53,6 +54,11 @@ final class RowWrites implements WriteOperations {
         this.entries = entries;
         this.clock = clock;
         this.limits = limits;
+    }
+
+    @Override
+    public boolean acceptsSequences(CollectionName name) {
+        return membership.isFinalized() || engine.catalog().formatLevel() >= FormatLevel.SCORERS;
     }
 
     @Override

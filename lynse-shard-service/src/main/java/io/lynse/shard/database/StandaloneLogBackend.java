@@ -3,6 +3,7 @@ package io.lynse.shard.database;
 import io.lynse.backend.LogBackend;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestReport;
@@ -93,7 +94,7 @@ public final class StandaloneLogBackend
                         ingest,
                         ingest.digest(),
                         ingest.blockBytesMax(blockBytesMax, shard.streams().logSettings(), 1),
-                        true);
+                        allowsIds(ingest));
         try {
             request.appendInOrder(
                     ingest.parts(), (type, entry) -> append(type, entry, memory, deadline));
@@ -101,6 +102,13 @@ public final class StandaloneLogBackend
             request.report().failRemaining(ingest.parts(), failed.error());
         }
         return request.report();
+    }
+
+    /** No request asks for content ids, so they must not be what prevents a rollback. */
+    private boolean allowsIds(Ingest ingest) {
+        return membership.isFinalized()
+                || ingest.parts().stream().noneMatch(part -> part.idKind() == IdKind.CONTENT)
+                || shard.streams().usesContentIds();
     }
 
     /**

@@ -38,13 +38,15 @@ public final class NodeMembership {
     private final ReentrantLock stateLock = new ReentrantLock();
     private final ReentrantReadWriteLock appendLock = new ReentrantReadWriteLock();
     private final MembershipFile file;
+    private final FinalizedMarker finalized;
     private volatile RuntimeState state;
     private volatile boolean joining;
     private volatile boolean clusterSupportsPacks;
     private volatile Supplier<Optional<String>> restoreProgress = Optional::empty;
 
-    private NodeMembership(MembershipFile file, RuntimeState started) {
+    private NodeMembership(MembershipFile file, FinalizedMarker finalized, RuntimeState started) {
         this.file = file;
+        this.finalized = finalized;
         this.state = started;
     }
 
@@ -72,7 +74,9 @@ public final class NodeMembership {
                             + " or move the data directory away and let the node be rebuilt");
         }
         return new NodeMembership(
-                file, RuntimeState.started(self, stored.orElse(PersistentState.NEW)));
+                file,
+                new FinalizedMarker(directory, stored.isEmpty()),
+                RuntimeState.started(self, stored.orElse(PersistentState.NEW)));
     }
 
     public NodeId self() {
@@ -125,13 +129,30 @@ public final class NodeMembership {
         restoreProgress = progress;
     }
 
-    /** Records that a coordinator has found {@link io.lynse.model.FormatLevel#PACKS} everywhere. */
+    /** Records that the cluster's metadata has {@link io.lynse.model.FormatLevel#PACKS}. */
     public void confirmPackSupport() {
         clusterSupportsPacks = true;
     }
 
     public boolean clusterSupportsPacks() {
         return clusterSupportsPacks;
+    }
+
+    /** Returns whether a standalone node may write the formats that no request asks for. */
+    public boolean isFinalized() {
+        return finalized.isSet();
+    }
+
+    /** Stores {@link #isFinalized} durably. Only the restore of an empty node may clear it. */
+    public void setFinalized(boolean value) {
+        stateLock.lock();
+        try {
+            finalized.set(value);
+            // Without a membership file, the next start would take the directory for a new one.
+            file.write(state.persistent());
+        } finally {
+            stateLock.unlock();
+        }
     }
 
     /** Returns whether a standalone restore is incomplete. */
@@ -251,6 +272,7 @@ public final class NodeMembership {
 
     private void persistAndPublish(RuntimeState next) {
         try {
+            if (next.persistent().assignment() == null) finalized.persist();
             file.write(next.persistent());
         } catch (UncheckedIOException failed) {
             // The disk may now hold the new state while memory holds the old one. That is safe,

@@ -182,6 +182,8 @@ public final class StandaloneRestore implements AutoCloseable {
     private void begin(ObjectStore store, StoredBackup state, boolean lossAccepted) {
         source = state;
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
+        // A node of an older release may still use the prefix, and could not read packs.
+        membership.setFinalized(manifest != null && manifest.hasPacks());
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
             return; // The backup of an empty node.
         AtomicFile.write(marker(), new byte[0]);

@@ -74,6 +74,15 @@ public final class ReplicaStreams {
         }
     }
 
+    /** Returns whether the replica already stores content ids. Returns false in quarantine. */
+    public boolean usesContentIds() {
+        try {
+            return events().usesContentIds();
+        } catch (LynseException quarantined) {
+            return false;
+        }
+    }
+
     /** Returns the number of streams, or 0 in quarantine. Does not block. */
     public int streamCount() {
         try {

@@ -360,7 +360,7 @@ final class ManifestPublisher {
     private UploadPlan uploadFiles(SnapshotLease lease, Set<String> corrupt) {
         Map<SnapshotFile, Integer> indexes = LeasedObject.indexes(lease);
         corruptSegments.retainAll(indexes.keySet());
-        // A stored pack proves the support, which a new coordinator cannot while a member is down.
+        // A stored pack already prevents a rollback.
         boolean packs = source.allowsPacks() || (restorePoint != null && restorePoint.hasPacks());
         if (packs) inherit(indexes.keySet());
         PackPolicy policy = packs ? new PackPolicy(this::kind) : PackPolicy.NO_PACKS;

@@ -74,9 +74,9 @@ final class UploadSource implements AutoCloseable {
         }
     }
 
-    /** Returns whether every process that reads this member's manifests supports packs. */
+    /** Returns whether the upgrade that has added packs is finalized. */
     boolean allowsPacks() {
-        return assignment() == null || membership.clusterSupportsPacks();
+        return assignment() == null ? membership.isFinalized() : membership.clusterSupportsPacks();
     }
 
     /** Returns whether another member can take over with intact data. */

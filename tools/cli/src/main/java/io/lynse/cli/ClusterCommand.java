@@ -6,6 +6,7 @@ import io.lynse.cli.adopt.Endpoint;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LynseClient;
+import io.lynse.cli.client.TerminalText;
 import io.lynse.cli.client.TrustOptions;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.PrintWriter;
 import java.net.URI;
@@ -157,6 +160,29 @@ final class ClusterCommand implements Runnable {
         try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
             new ReplicationFactorChange(client, this::print).run(factor, confirmed, dryRun);
             return 0;
+        }
+    }
+
+    @Command(
+            name = "finalize-upgrade",
+            description =
+                    "Enables all formats of this release on a cluster or a standalone node."
+                        + " Afterwards, a rollback is impossible.")
+    int finalizeUpgrade() {
+        try (var client = connect()) {
+            JsonNode result = client.call("/cluster/finalize-upgrade", Map.of());
+            print(
+                    "The upgrade %s finalized. The oldest release that can run is %s."
+                            .formatted(
+                                    result.path("changed").asBoolean() ? "is" : "was already",
+                                    TerminalText.escape(
+                                            result.path("oldest_release").asString("?"))));
+            return 0;
+        } catch (HttpStatusException failure) {
+            if (!failure.isUnknownRoute()) throw failure;
+            throw new CommandFailedException(
+                    url + " runs a release without finalize-upgrade. Upgrade every node first.",
+                    failure);
         }
     }
 

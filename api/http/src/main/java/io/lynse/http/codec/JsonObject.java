@@ -85,6 +85,8 @@ public final class JsonObject {
      */
     public void allowOnly(String... fields) {
         for (String given : values.keySet()) {
+            if (fields.length == 0)
+                throw rejection("unknown field `" + given + "`, there are no fields");
             if (!List.of(fields).contains(given)) {
                 throw rejection(
                         "unknown field `"

@@ -1,5 +1,7 @@
 package io.lynse.http.history;
 
+import io.lynse.backend.status.UpgradeStatus;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,24 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterEvent(
         EventType type, @Nullable String group, @Nullable String node, String message) {
+    /** Returns the event for a new format level. The latest level finalizes an upgrade. */
+    public static ClusterEvent ofFormatLevel(int level) {
+        var status = new UpgradeStatus(level);
+        String effect =
+                " The oldest release that can run is " + status.oldestRelease().version() + ".";
+        return status.isFinalized()
+                ? new ClusterEvent(
+                        EventType.UPGRADE_FINALIZED,
+                        null,
+                        null,
+                        "The upgrade was finalized." + effect)
+                : new ClusterEvent(
+                        EventType.FORMAT_RAISED,
+                        null,
+                        null,
+                        "A feature raised the format level to " + level + "." + effect);
+    }
+
     /** How urgently an operator should look at an event. */
     public enum Severity {
         INFO,
@@ -40,6 +60,8 @@ public record ClusterEvent(
         RESHARDING_SWITCHED(Severity.INFO),
         RESHARDING_CANCELLED(Severity.INFO),
         RESHARDING_FINISHED(Severity.INFO),
+        FORMAT_RAISED(Severity.INFO),
+        UPGRADE_FINALIZED(Severity.INFO),
         LEADER_CHANGED(Severity.INFO),
         QUORUM_LOST(Severity.CRITICAL),
         QUORUM_RESTORED(Severity.INFO);

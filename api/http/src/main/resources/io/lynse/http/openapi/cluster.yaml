@@ -36,6 +36,7 @@ Status:
           segment_count: integer
           pending_uploads: integer
           retention~: object
+          upgrade~: {finalized: boolean, oldest_release: string}
           object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, missing_objects: integer, groups: [object]}
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
           nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null, memory~: object}]
@@ -88,6 +89,14 @@ Status:
             - {database: string, name: string, description: string|null, dim: integer, dtype: string, rows: integer|null, deleted_rows: integer|null,
                vector_bytes: integer|null, index_mode: string, index_state: string|null, unindexed_rows: integer|null, index_problem: string|null,
                groups: [{group: string, rows: integer|null}], unavailable_groups: [string]}
+
+Upgrade:
+  description: The last step of an upgrade.
+  routes:
+    POST /cluster/finalize-upgrade:
+      summary: Enable all formats of this release, which prevents a rollback
+      body: object
+      params: {changed: boolean, oldest_release: string}
 
 Retention:
   description: How long log events are kept.

@@ -97,6 +97,11 @@ public final class IdWindow {
         return first > before;
     }
 
+    /** Returns whether the window has had an id since the replica was opened. */
+    boolean wasUsed() {
+        return end > 0;
+    }
+
     /** Invalidates the ids of a stream. Returns whether the window has changed. */
     boolean invalidate(String stream) {
         if (first == end) return false;

@@ -96,6 +96,10 @@ public final class StreamTable implements AutoCloseable {
         }
     }
 
+    public synchronized boolean usesContentIds() {
+        return contentIds.wasUsed();
+    }
+
     /** Returns the number of streams. Takes no lock, because a probe must not wait for an entry. */
     public int streamCount() {
         return streams.size();

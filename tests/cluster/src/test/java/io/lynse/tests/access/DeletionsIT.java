@@ -77,7 +77,7 @@ class DeletionsIT {
                     /cluster/add-replica /cluster/remove-replica /cluster/mark-stale /cluster/rebuild
                     /cluster/move /cluster/resume-uploads /cluster/set-min-active-members
                     /cluster/add-group /cluster/change-owners /cluster/drain /cluster/forget
-                    /cluster/set-replication-factor
+                    /cluster/set-replication-factor /cluster/finalize-upgrade
                     Collections/Create Collections/Update Collections/UpdateAliases
                     Points/CreateVectorName Points/CreateFieldIndex Points/DeleteFieldIndex
                     """

@@ -3,6 +3,7 @@ package io.lynse.tests.inprocess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
 
@@ -23,10 +24,9 @@ public record FullDiskCluster(ShardNodes nodes, Server coordinator) implements A
     public static FullDiskCluster start(Path directory, Map<String, String> collection)
             throws IOException {
         var nodes = new ShardNodes(directory, 2);
-        Server coordinator =
-                Server.coordinator(
-                        ClusterJson.write(directory, nodes.uris()),
-                        directory.resolve("cache.json"));
+        Path config = ClusterJson.write(directory, nodes.uris());
+        OlderCluster.form(ClusterConfigFile.read(config), nodes.addresses().getFirst(), directory);
+        Server coordinator = Server.coordinator(config, directory.resolve("cache.json"));
         storeInOneShard(coordinator.api(), collection);
         nodes.stop(1);
         nodes.start(1, Map.of("lynse.disk-soft-free", "1000TB", "lynse.disk-hard-free", "1000TB"));

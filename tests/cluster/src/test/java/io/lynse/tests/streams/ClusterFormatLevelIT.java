@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.OlderCluster;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
@@ -41,6 +42,7 @@ class ClusterFormatLevelIT {
                                     "replicas",
                                     List.of(at.get(1).uri(), at.get(2).uri())),
                             Map.of("name", "sg1", "primary", at.get(3).uri()));
+            OlderCluster.form(StreamCoordinators.config(directory, groups), at.get(0), directory);
             try (Server first =
                     StreamCoordinators.start(directory, "c1", groups, at.get(0), "7d")) {
                 StreamCoordinators.awaitStatus(first.api(), "healthy");

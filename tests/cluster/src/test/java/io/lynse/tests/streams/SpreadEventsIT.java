@@ -5,8 +5,14 @@ import static io.lynse.tests.streams.NumberedEvents.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.stream.ClusterLogBackend;
+import io.lynse.coordinator.stream.ClusterLogDeployment;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
@@ -16,6 +22,7 @@ import io.lynse.model.LogSettings;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.OlderCluster;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
@@ -59,6 +66,7 @@ class SpreadEventsIT {
     private static final int BATCHES = 12;
     private static final int EVENTS = BATCH * BATCHES;
     private static final String HOST = "busy";
+    private static final String FINALIZE = "/cluster/finalize-upgrade";
     private static final LeaseImage.Holder OLD = new LeaseImage.Holder("old", "1");
 
     /** Is after the start of Loki's time slices. */
@@ -78,6 +86,7 @@ class SpreadEventsIT {
                         Map.of("primary", at.get(0).uri(), "replicas", List.of(at.get(1).uri())),
                         Map.of("primary", at.get(2).uri()),
                         Map.of("primary", at.get(3).uri()));
+        OlderCluster.form(StreamCoordinators.config(directory, groups), at.get(2), directory);
         leader = StreamCoordinators.start(directory, "c1", groups, at.get(2), Map.of());
         StreamCoordinators.awaitStatus(leader.api(), "healthy");
         syslogPort = FreePorts.find(1).getFirst();
@@ -136,17 +145,30 @@ class SpreadEventsIT {
     @Test
     @Order(2)
     void aPushFromBeforeTheSlicesIsStillRecognized() throws IOException {
+        for (int attempt = 0; attempt < 2; attempt++)
+            SpreadProtocol.LOKI.store(via(leader, "held"), batch(0), LATER, HOST, null);
+        assertThat(via(leader, "held").count())
+                .as("a push starts no content ids")
+                .isEqualTo(2 * BATCH);
+
+        authority(leader)
+                .propose(
+                        new Command.RaiseFormatLevel(FormatLevel.LOKI),
+                        Deadline.after(Server.TIMEOUT));
+        awaitImage(image -> image.formatLevel() == FormatLevel.LOKI);
+        assertThat(deployment().isReadyForSlices()).as("slices start by themselves").isFalse();
         announceOldCoordinator();
         Instant now = Instant.now();
         for (int batch = 0; batch < BATCHES; batch++)
             SpreadProtocol.LOKI.store(
                     via(leader, "early"), batch(batch), now.minusSeconds(batch), HOST, null);
-        awaitImage(image -> image.formatLevel() == FormatLevel.LOKI);
+        assertThat(standby.api().post(FINALIZE, Map.of()).status()).isEqualTo(503);
         assertThat(hasSlices(authority(leader).image())).isFalse();
 
         retireOldCoordinator();
+        standby.api().call(FINALIZE, Map.of());
         awaitImage(SpreadEventsIT::hasSlices);
-        assertThat(authority(leader).image().formatLevel()).isEqualTo(FormatLevel.RESHARDING);
+        assertThat(authority(leader).image().formatLevel()).isEqualTo(FormatLevel.LATEST);
         for (int batch = 0; batch < BATCHES; batch++)
             SpreadProtocol.LOKI.store(
                     via(standby, "early"), batch(batch), now.minusSeconds(batch), HOST, null);
@@ -392,6 +414,7 @@ class SpreadEventsIT {
     }
 
     private void startSlices() throws IOException {
+        leader.api().call(FINALIZE, Map.of());
         SpreadProtocol.LOKI.store(
                 via(leader, "first-push"),
                 List.of(0L),
@@ -399,6 +422,17 @@ class SpreadEventsIT {
                 HOST,
                 null);
         awaitImage(SpreadEventsIT::hasSlices);
+    }
+
+    private ClusterLogDeployment deployment() {
+        var beans = leader.context();
+        return new ClusterLogDeployment(
+                authority(leader),
+                beans.getBean(LeaseElector.class),
+                beans.getBean(ClusterHealth.class),
+                beans.getBean(HttpPeers.class),
+                beans.getBean(ClusterLogBackend.class),
+                beans.getBean(RestoreService.class));
     }
 
     private static boolean hasSlices(ClusterImage image) {

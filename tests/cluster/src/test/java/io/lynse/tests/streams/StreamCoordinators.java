@@ -46,14 +46,9 @@ final class StreamCoordinators {
             NodeAddress owner,
             Map<String, ?> properties) {
         int port = FreePorts.find(1).getFirst();
-        ClusterConfig cluster =
-                ClusterConfigFile.parse(
-                        directory.resolve("cluster.json"),
-                        Api.JSON.writeValueAsString(
-                                Map.of("bucket_count", 64, "shard_groups", groups)));
         var settings =
                 new CoordinatorSettings(
-                        cluster,
+                        config(directory, groups),
                         directory.resolve(id + ".json"),
                         ApiKeys.NONE,
                         id,
@@ -66,6 +61,12 @@ final class StreamCoordinators {
         all.put("server.address", "127.0.0.1");
         all.put("lynse.health.interval", "500ms");
         return Server.coordinator(settings, all);
+    }
+
+    static ClusterConfig config(Path directory, List<Map<String, ?>> groups) {
+        return ClusterConfigFile.parse(
+                directory.resolve("cluster.json"),
+                Api.JSON.writeValueAsString(Map.of("bucket_count", 64, "shard_groups", groups)));
     }
 
     static JsonNode status(Api api) throws IOException {

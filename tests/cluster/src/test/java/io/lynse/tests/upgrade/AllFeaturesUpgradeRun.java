@@ -89,8 +89,11 @@ class AllFeaturesUpgradeRun {
             assertThat(formatLevel()).isLessThan(FormatLevel.SCORERS);
 
             restart(2, current, load);
-            // The pushes raise the level without an operator's command.
-            await().atMost(TIMEOUT).until(() -> formatLevel() >= FormatLevel.RESHARDING);
+            assertThat(formatLevel()).isLessThan(FormatLevel.SCORERS);
+            restart(2, previous, load);
+            restart(2, current, load);
+            cluster.node(0).api().callWithRetry("/cluster/finalize-upgrade", Map.of());
+            await().atMost(TIMEOUT).until(() -> formatLevel() == FormatLevel.LATEST);
             load.awaitProgress();
             RemoteBlocks.awaitMore(cluster, store);
             System.out.printf("upgrade with all features: %d requests%n", load.requests());

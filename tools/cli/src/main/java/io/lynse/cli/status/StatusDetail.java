@@ -44,6 +44,7 @@ final class StatusDetail {
         }
         addSection(lines, snapshot.indexBuildLines());
         addSection(lines, ObjectStoreSummary.lines(status));
+        addSection(lines, snapshot.upgradeLines());
         return lines.stream().map(TerminalText::escape).toList();
     }
 

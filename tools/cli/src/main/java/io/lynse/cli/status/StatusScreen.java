@@ -119,6 +119,7 @@ final class StatusScreen {
                         "reshardings"));
         lines.addAll(limit(snapshot.indexBuildLines(), "index builds"));
         lines.addAll(ObjectStoreSummary.compactLines(status));
+        lines.addAll(snapshot.upgradeLines());
         String data =
                 snapshot.isStandalone()
                         ? "collections and log streams: " + status.path("index_count").asLong(0)

@@ -81,6 +81,18 @@ record StatusSnapshot(
         }
     }
 
+    /** Describes how far a rollback can go, unless the server does not report it. */
+    List<String> upgradeLines() {
+        JsonNode upgrade = status.path("upgrade");
+        if (!upgrade.isObject()) return List.of();
+        String oldest =
+                "oldest release that can run: " + upgrade.path("oldest_release").asString("?");
+        return List.of(
+                upgrade.path("finalized").asBoolean(false)
+                        ? oldest
+                        : oldest + "; finalization pending (lynse cluster finalize-upgrade)");
+    }
+
     /** Describes each index build in one line. The caller escapes the text. */
     List<String> indexBuildLines() {
         return indexBuilds.stream().map(StatusSnapshot::indexBuildLine).toList();
@@ -218,7 +230,13 @@ record StatusSnapshot(
         json.putArray("index_builds").addAll(indexBuilds);
         json.put("collection_count", isStandalone() ? null : info.path("collections").size());
         for (String key :
-                List.of("index_count", "events", "pending_uploads", "object_store", "restore")) {
+                List.of(
+                        "index_count",
+                        "events",
+                        "pending_uploads",
+                        "object_store",
+                        "restore",
+                        "upgrade")) {
             json.set(key, status.get(key));
         }
         return json;

@@ -65,4 +65,7 @@ public interface Catalog {
 
     /** Returns {@link CollectionAccess#MISSING} if the generation does not exist. */
     CollectionAccess access(CollectionId id);
+
+    /** Returns the highest {@link io.lynse.model.FormatLevel} of any applied entry. */
+    int formatLevel();
 }

@@ -251,6 +251,11 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                 new CollectionRecord(info, IndexParameters.NONE, lsn, Lsn.NONE));
     }
 
+    @Override
+    public int formatLevel() {
+        return formatLevel;
+    }
+
     /** Returns whether the data may contain anything that needs {@code FormatLevel.ATTACHMENTS}. */
     boolean usesAttachments() {
         return formatLevel >= FormatLevel.ATTACHMENTS;

@@ -1,0 +1,40 @@
+package io.lynse.http.upgrade;
+
+import io.lynse.backend.status.Upgrade;
+import io.lynse.backend.status.UpgradeStatus;
+import io.lynse.model.Release;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+import java.util.function.Predicate;
+
+/** Exports the {@link UpgradeStatus}. The values are NaN on a shard node of a cluster. */
+public final class UpgradeMetrics implements MeterBinder {
+    private final Upgrade upgrade;
+
+    public UpgradeMetrics(Upgrade upgrade) {
+        this.upgrade = upgrade;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("lynse.upgrade.finalized", () -> flag(UpgradeStatus::isFinalized))
+                .description("0 until the upgrade is finalized")
+                .register(registry);
+        for (Release release : Release.values()) {
+            Gauge.builder(
+                            "lynse.upgrade.oldest.release",
+                            () -> flag(status -> status.oldestRelease() == release))
+                    .tag("version", release.version())
+                    .description("1 for the oldest release that can run on the stored data")
+                    .register(registry);
+        }
+    }
+
+    private double flag(Predicate<UpgradeStatus> condition) {
+        return upgrade.status()
+                .map(status -> condition.test(status) ? 1.0 : 0.0)
+                .orElse(Double.NaN);
+    }
+}

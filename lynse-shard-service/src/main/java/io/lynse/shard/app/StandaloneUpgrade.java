@@ -1,0 +1,45 @@
+package io.lynse.shard.app;
+
+import io.lynse.backend.status.Upgrade;
+import io.lynse.backend.status.UpgradeStatus;
+import io.lynse.engine.Engine;
+import io.lynse.http.history.ClusterEvent;
+import io.lynse.http.history.EventHistory;
+import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.shard.membership.NodeMembership;
+
+import java.util.Optional;
+
+/** Finalizes the upgrade of a standalone node with a marker in its data directory. */
+final class StandaloneUpgrade implements Upgrade {
+    /** The catalog does not track all formats up to this level, so they count as used. */
+    private static final int LEVEL_MIN = FormatLevel.RESHARDING;
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final EventHistory events;
+
+    StandaloneUpgrade(Engine engine, NodeMembership membership, EventHistory events) {
+        this.engine = engine;
+        this.membership = membership;
+        this.events = events;
+    }
+
+    @Override
+    public Optional<UpgradeStatus> status() {
+        if (membership.state().persistent().assignment() != null) return Optional.empty();
+        if (membership.isFinalized()) return Optional.of(new UpgradeStatus(FormatLevel.LATEST));
+        if (membership.isRestoring() || engine.quarantine() != null) return Optional.empty();
+        return Optional.of(new UpgradeStatus(Math.max(LEVEL_MIN, engine.catalog().formatLevel())));
+    }
+
+    @Override
+    public synchronized boolean finalizeUpgrade(Deadline deadline) {
+        membership.requireStandalone("finalize the upgrade");
+        if (membership.isFinalized()) return false;
+        membership.setFinalized(true);
+        events.add(ClusterEvent.ofFormatLevel(FormatLevel.LATEST));
+        return true;
+    }
+}

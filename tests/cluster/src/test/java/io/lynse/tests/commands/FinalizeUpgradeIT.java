@@ -1,0 +1,192 @@
+package io.lynse.tests.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.backend.Backend;
+import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.model.CollectionName;
+import io.lynse.model.FormatLevel;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.ClusterJson;
+import io.lynse.tests.inprocess.FullDiskCluster;
+import io.lynse.tests.inprocess.OlderCluster;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** The formats that no request asks for start only in new data, or after finalize-upgrade. */
+class FinalizeUpgradeIT {
+    private static final String[] FINALIZE = {"cluster", "finalize-upgrade"};
+    private static final String PENDING = "finalization pending";
+
+    @TempDir Path directory;
+    @TempDir Path bucket;
+    private int databases;
+
+    @Test
+    void aStandaloneNodeAndItsRestoreHoldTheirFormats() throws IOException {
+        try (Server fresh = Server.node(directory.resolve("a"))) {
+            assertThat(fresh.api().metric("lynse_upgrade_finalized")).isOne();
+            fresh.api().call("/create_database", Map.of("database_name", "first"));
+        }
+        removeMarker();
+        try (Server upgraded = node("a", store())) {
+            assertHolds(upgraded, "upgraded");
+        }
+        try (Server restored = node("b", restore())) {
+            assertHolds(restored, "restored");
+            assertThat(
+                            restored.api()
+                                    .post("/cluster/finalize-upgrade", Map.of("dry_run", true))
+                                    .status())
+                    .isEqualTo(400);
+            assertFinalizes(restored);
+        }
+        try (Server restarted = node("b", store())) {
+            assertThat(restarted.api().metric("lynse_upgrade_finalized")).isOne();
+        }
+    }
+
+    @Test
+    void aStandaloneNodeThatHasContentIdsKeepsThem() throws IOException {
+        try (Server fresh = Server.node(directory.resolve("a"))) {
+            assertThat(storedOfTwoPushes(fresh.api(), "before")).isOne();
+        }
+        removeMarker();
+        try (Server upgraded = Server.node(directory.resolve("a"))) {
+            assertThat(storedOfTwoPushes(upgraded.api(), "after")).isOne();
+        }
+    }
+
+    @Test
+    void aClusterAndItsRestoreHoldTheirFormats() throws IOException {
+        try (var nodes = new ShardNodes(directory.resolve("a"), List.of(store()))) {
+            Path config = ClusterJson.write(directory, nodes.uris());
+            OlderCluster.form(
+                    ClusterConfigFile.read(config), nodes.addresses().getFirst(), directory);
+            try (Server upgraded =
+                    Server.coordinator(config, directory.resolve("a.json"), store())) {
+                assertHolds(upgraded, "upgraded");
+            }
+        }
+        try (var nodes = new ShardNodes(directory.resolve("b"), List.of(store()));
+                Server restored =
+                        Server.coordinator(
+                                ClusterJson.write(directory, nodes.uris()),
+                                directory.resolve("b.json"),
+                                restore())) {
+            assertHolds(restored, "restored");
+            assertFinalizes(restored);
+        }
+    }
+
+    /** A node without HTTP reports the format level of an older release. */
+    @Test
+    void aNewClusterIsFinalizedAndRefusesAnOlderNode() throws IOException {
+        try (var nodes = new ShardNodes(directory.resolve("a"), 1);
+                var older = ShardNodes.withoutHttp(directory.resolve("b"), 1);
+                Server fresh =
+                        Server.coordinator(
+                                ClusterJson.write(directory, nodes.uris()),
+                                directory.resolve("a.json"))) {
+            assertThat(fresh.api().metric("lynse_upgrade_finalized")).isOne();
+            assertThat(
+                            fresh.api()
+                                    .postWithRetry(
+                                            "/cluster/add-replica",
+                                            Map.of("group", "sg0", "uri", older.uris().getFirst()))
+                                    .status())
+                    .isEqualTo(409);
+        }
+    }
+
+    private void assertHolds(Server server, String word) throws IOException {
+        await().atMost(Server.TIMEOUT).until(() -> server.api().get("/readyz").status() == 200);
+        assertThat(uploadsPacks(server.api())).as("packs").isFalse();
+        assertThat(mergesBatches(server)).as("sequences").isFalse();
+        assertThat(storedOfTwoPushes(server.api(), word)).isEqualTo(2);
+        assertThat(server.api().metric("lynse_upgrade_finalized")).isZero();
+        assertThat(new Commands(server.api()).run("status")).contains(PENDING);
+    }
+
+    private void assertFinalizes(Server server) throws IOException {
+        Api api = server.api();
+        var lynse = new Commands(api);
+        assertThat(lynse.run(FINALIZE)).doesNotContain("already");
+        assertThat(lynse.run(FINALIZE)).contains("already");
+        await().atMost(Server.TIMEOUT).until(() -> uploadsPacks(api));
+        assertThat(mergesBatches(server)).isTrue();
+        assertThat(storedOfTwoPushes(api, "finalized")).isOne();
+        assertThat(lynse.run("status")).contains("can run: 0.5.0").doesNotContain(PENDING);
+        await().atMost(Server.TIMEOUT)
+                .until(
+                        () ->
+                                api.get("/api/v1/cluster/events")
+                                        .text()
+                                        .contains("upgrade_finalized"));
+    }
+
+    /** Writes a new collection, and backs it up. */
+    private boolean uploadsPacks(Api api) {
+        String name = "db" + ++databases;
+        FullDiskCluster.storeInOneShard(api, Map.of("database_name", name, "collection_name", "c"));
+        new Commands(api).run("backup", "create", name);
+        var reader = new BucketReader(new DirectoryObjectStore(bucket));
+        return reader.clusterIds().stream()
+                .flatMap(reader::backupManifests)
+                .anyMatch(StoredManifest::hasPacks);
+    }
+
+    private static boolean mergesBatches(Server server) {
+        return server.context()
+                .getBean("backend", Backend.class)
+                .writes()
+                .acceptsSequences(new CollectionName("db1", "c"));
+    }
+
+    private static int storedOfTwoPushes(Api api, String word) throws IOException {
+        List<String> entry = List.of(Instant.now().minusSeconds(1).toEpochMilli() + "000000", word);
+        var push =
+                Map.of(
+                        "streams",
+                        List.of(Map.of("stream", Map.of("job", "app"), "values", List.of(entry))));
+        for (int attempt = 0; attempt < 2; attempt++)
+            assertThat(api.post("/loki/api/v1/push", push).status()).isEqualTo(204);
+        return api.post("/api/v1/query", Map.of("q", "index=* " + word))
+                .orFail("query")
+                .json()
+                .requiredAt("/data/events")
+                .size();
+    }
+
+    /** Makes the directory look like one of release 0.4.0. */
+    private void removeMarker() throws IOException {
+        Files.delete(directory.resolve("a/finalized-" + FormatLevel.PACKS));
+    }
+
+    private Server node(String name, Map<String, ?> settings) {
+        return Server.node(directory.resolve(name), settings);
+    }
+
+    private Map<String, ?> store() {
+        return Map.of("lynse.store.directory", bucket.toString());
+    }
+
+    private Map<String, ?> restore() {
+        return Map.of(
+                "lynse.store.directory", bucket.toString(), "lynse.restore.from-backup", "db1");
+    }
+}
