@@ -9,7 +9,11 @@ import io.lynse.http.saved.CsvScanner.Line;
 import io.lynse.query.expression.Values;
 import io.lynse.query.lookup.LookupTable;
 import io.lynse.text.CellText;
+import io.lynse.text.DecimalMark;
 import io.lynse.text.Encodings;
+import io.lynse.text.NumberForm;
+import io.lynse.text.NumberProfile;
+import io.lynse.text.NumberProfile.Example;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +27,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,7 +43,7 @@ final class LookupCsv {
     /**
      * The user's overrides of the detection. Null selects the detection.
      *
-     * @param decimalComma whether a column of cells such as {@code 1,5} has numbers
+     * @param decimalComma whether the decimal mark is a comma
      */
     record Options(
             @Nullable Charset encoding,
@@ -55,11 +61,6 @@ final class LookupCsv {
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final Pattern SEPARATOR_LINE =
             Pattern.compile("(?i)\"?sep=([^\"])\"?[,;\\t ]*\\R");
-    private static final Pattern COMMA_NUMBER =
-            Pattern.compile(
-                    "-?(?:0|[1-9][0-9]*+|[1-9][0-9]{0,2}(?:[.\\h][0-9]{3}){1,5}(?=,))(?:,[0-9]++)?");
-    private static final Pattern GROUPING = Pattern.compile("[.\\h]");
-    private static final Pattern MAY_BE_THOUSANDS = Pattern.compile("-?[1-9][0-9]{0,2},[0-9]{3}");
     private static final Pattern SIGNED_NUMBER =
             Pattern.compile("[-+][0-9]++(\\.[0-9]++)?([eE][-+]?[0-9]++)?");
     // Spreadsheets in many locales also split at semicolons and tabs.
@@ -75,22 +76,28 @@ final class LookupCsv {
         Line header = layout.header();
         int width = header.cells().size();
 
-        // The first pass finds the columns that have values, and those with decimal commas.
-        List<Profile> profiles = Stream.generate(Profile::new).limit(width).toList();
+        // The first pass finds the columns that have values, and those with numbers.
+        List<NumberProfile> profiles = Stream.generate(NumberProfile::new).limit(width).toList();
+        var hasValues = new BitSet();
         forEachRow(
                 text,
                 layout,
                 row -> {
                     if (row.cells().size() > width) throw tooWide(row, header);
-                    for (int i = 0; i < row.cells().size(); i++)
-                        profiles.get(i).add(row.number(), row.cells().get(i));
+                    for (int i = 0; i < row.cells().size(); i++) {
+                        String cell = row.cells().get(i);
+                        if (!cell.isEmpty()) hasValues.set(i);
+                        profiles.get(i).add(row.number(), cell, NumberProfile.formInLogs(cell));
+                    }
                 });
         var names = new ArrayList<String>();
         var kept = new ArrayList<Integer>();
-        var commaColumns = new BitSet();
+        var marks = new HashMap<Integer, DecimalMark>();
+        Set<NumberForm> forms =
+                NumberProfile.formsOf(profiles.stream().filter(NumberProfile::isNumeric).toList());
         for (int i = 0; i < width; i++) {
             String name = header.cells().get(i);
-            if (name.isEmpty() && !profiles.get(i).hasValues) continue;
+            if (name.isEmpty() && !hasValues.get(i)) continue;
             if (name.isEmpty()) name = "column" + (i + 1);
             if (names.contains(name))
                 throw CsvScanner.invalid(
@@ -98,9 +105,8 @@ final class LookupCsv {
                         "two columns have the name " + quote(name) + ". Rename one");
             names.add(name);
             kept.add(i);
-            commaColumns.set(
-                    i,
-                    profiles.get(i).hasDecimalCommas(layout.delimiter(), options.decimalComma()));
+            if (profiles.get(i).isNumeric())
+                marks.put(i, mark(profiles.get(i), forms, layout.delimiter(), options));
         }
         var table = new LookupTable.Builder(names);
         forEachRow(
@@ -110,8 +116,11 @@ final class LookupCsv {
                     var values = new ArrayList<@Nullable Object>();
                     for (int i : kept) {
                         String cell = i < row.cells().size() ? row.cells().get(i) : "";
-                        if (commaColumns.get(i))
-                            cell = GROUPING.matcher(cell).replaceAll("").replace(',', '.');
+                        DecimalMark mark = marks.get(i);
+                        if (cell.startsWith("'") && resemblesFormattedNumber(cell))
+                            cell = cell.substring(1);
+                        else if (mark != null && NumberProfile.formInLogs(cell).allows(mark))
+                            cell = mark.normalize(cell);
                         values.add(value(names.get(values.size()), cell));
                     }
                     table.add(values);
@@ -128,39 +137,32 @@ final class LookupCsv {
         return typed != null && Values.text(typed).equals(cell) ? typed : cell;
     }
 
-    private static final class Profile {
-        boolean hasValues;
-        private boolean onlyCommaNumbers = true;
-        private boolean hasCertainComma;
-        private @Nullable String ambiguousCell;
-        private int ambiguousLine;
+    private static DecimalMark mark(
+            NumberProfile column, Set<NumberForm> file, char delimiter, Options options) {
+        if (options.decimalComma() != null)
+            return options.decimalComma() ? DecimalMark.COMMA : DecimalMark.POINT;
+        DecimalMark mark = column.mark(file, delimiter);
+        if (mark != null) return mark;
+        Example unclear = column.first(NumberForm.COMMA);
+        if (unclear == null) unclear = Objects.requireNonNull(column.firstAmbiguous());
+        boolean hasComma = unclear.cell().contains(",");
+        // Only semicolons or other cells suggest a locale in which 1.234 is an integer.
+        if (!hasComma && delimiter != ';' && !file.contains(NumberForm.COMMA))
+            return DecimalMark.POINT;
+        throw CsvScanner.invalid(
+                (int) unclear.line(),
+                "the %s in %s may or may not be the decimal mark. Set decimal to point or comma, or start the cell with an apostrophe to keep it as text"
+                        .formatted(hasComma ? "comma" : "point", quote(unclear.cell())));
+    }
 
-        void add(int line, String cell) {
-            if (cell.isEmpty()) return;
-            hasValues = true;
-            onlyCommaNumbers = onlyCommaNumbers && COMMA_NUMBER.matcher(cell).matches();
-            if (!onlyCommaNumbers || cell.indexOf(',') < 0) return;
-            if (!MAY_BE_THOUSANDS.matcher(cell).matches()) {
-                hasCertainComma = true;
-            } else if (ambiguousCell == null) {
-                ambiguousCell = cell;
-                ambiguousLine = line;
-            }
-        }
-
-        /** Spreadsheets write semicolons in the locales that have a decimal comma. */
-        boolean hasDecimalCommas(char delimiter, @Nullable Boolean chosen) {
-            if (!onlyCommaNumbers) return false;
-            if (chosen != null) return chosen;
-            if (delimiter != ';') return false;
-            if (hasCertainComma || ambiguousCell == null) return hasCertainComma;
-            throw CsvScanner.invalid(
-                    ambiguousLine,
-                    "the comma in "
-                            + quote(ambiguousCell)
-                            + " may be a decimal mark. Set decimal to comma if it is, or to point"
-                            + " to keep the text");
-        }
+    /** Returns whether an upload could rewrite the text that follows any leading apostrophes. */
+    private static boolean resemblesFormattedNumber(String cell) {
+        int start = 0;
+        while (cell.startsWith("'", start)) start++;
+        String text = cell.substring(start);
+        NumberForm form = NumberProfile.formInLogs(text);
+        return form == NumberForm.COMMA
+                || (form != NumberForm.NONE && !DecimalMark.POINT.normalize(text).equals(text));
     }
 
     private static void forEachRow(String text, Layout layout, Consumer<Line> action) {
@@ -296,17 +298,17 @@ final class LookupCsv {
      * Writes a table so that a spreadsheet runs no cell as a formula, and an upload reverses it.
      */
     static void write(LookupTable table, Writer out) throws IOException {
-        writeRow(table.columns(), out);
-        for (LookupTable.Cursor rows = table.rows(); rows.hasNext(); ) writeRow(rows.next(), out);
+        writeRow(table.columns().stream(), out);
+        for (LookupTable.Cursor rows = table.rows(); rows.hasNext(); )
+            writeRow(rows.next().stream().map(LookupCsv::text), out);
     }
 
-    private static void writeRow(List<? extends @Nullable Object> values, Writer out)
-            throws IOException {
-        String line = values.stream().map(LookupCsv::cell).collect(Collectors.joining(","));
+    private static void writeRow(Stream<String> texts, Writer out) throws IOException {
+        String line = texts.map(LookupCsv::cell).collect(Collectors.joining(","));
         out.write(line.isEmpty() ? "\"\"\n" : line + "\n");
     }
 
-    private static String cell(@Nullable Object value) {
+    private static String text(@Nullable Object value) {
         String text =
                 switch (value) {
                     case null -> "";
@@ -314,6 +316,10 @@ final class LookupCsv {
                             values.stream().map(Values::text).collect(Collectors.joining("\n"));
                     default -> Values.text(value);
                 };
+        return resemblesFormattedNumber(text) ? "'" + text : text;
+    }
+
+    private static String cell(String text) {
         if (text.isEmpty() || SIGNED_NUMBER.matcher(text).matches()) return text;
         String safe = CellText.encode(text);
         return NEEDS_QUOTES.matcher(safe).find() ? '"' + safe.replace("\"", "\"\"") + '"' : safe;

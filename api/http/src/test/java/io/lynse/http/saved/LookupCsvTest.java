@@ -82,6 +82,9 @@ class LookupCsvTest {
                 "a,b/1,\"2/3,4      # line 2: the row has unbalanced quotes",
                 "a,b,a/1,2,3        # line 1: two columns have the name \"a\"",
                 "a;b/x;1,234        # line 2: the comma in \"1,234\"",
+                "a,b/x,\"1,234\"    # line 2: the comma in \"1,234\"",
+                "a;b/x;1.234        # line 2: the point in \"1.234\"",
+                "a;b/x;1.5/y;2,5    # line 3: the comma in \"2,5\"",
                 "name/Doe, Jo/Li, Bo # line 2: the row has 2 cells",
                 "//                 # the file has no rows"
             })
@@ -130,5 +133,44 @@ class LookupCsvTest {
         rows.add(new ArrayList<>(table.columns()));
         for (LookupTable.Cursor cursor = table.rows(); cursor.hasNext(); ) rows.add(cursor.next());
         return rows;
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            quoteCharacter = '`',
+            value = {
+                "a,b/x,\"1,234.5\"/y,2 # 1234.5",
+                "a;b/x;1.234,5/y;n.a./z;2 # 1234.5",
+                "a,b/x,\"1.234,5\" # 1234.5",
+                "a,b/x,1 024 # 1024",
+                "a,b/x,1'024.5 # 1024.5",
+                "a,b/x,−45.5/y,NA # -45.5",
+                "a,b/0.5,\"1,234\" # 1234",
+                "a;b/0,5;1.234 # 1234",
+                "a|b/x|1.234 # 1.234"
+            })
+    void readsNumbersAsImportsDo(String file, double number) {
+        assertThat(rows(read(file.replace('/', '\n'))).get(1).get(1))
+                .isInstanceOfSatisfying(
+                        Number.class, value -> assertThat(value.doubleValue()).isEqualTo(number));
+    }
+
+    @Test
+    void addressesAndCodesStayText() {
+        assertThat(rows(read("ip;code\n192.168.100.200;123 456\n10.100.100.100;012 345")).get(1))
+                .containsExactly("192.168.100.200", "123 456");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"80,443", "-1,5", "'1,5", "1 024", "1.234.567", "1.100", "192.168.100.200"})
+    void textThatResemblesANumberSurvivesADownload(String text) throws IOException {
+        var builder = new LookupTable.Builder(List.of("1,5", "b"));
+        builder.add(List.of(text, 1.234));
+        LookupTable table = builder.build(Instant.EPOCH);
+        var file = new StringWriter();
+        LookupCsv.write(table, file);
+        assertThat(rows(read(file.toString()))).isEqualTo(rows(table));
     }
 }

@@ -2,26 +2,22 @@ package io.lynse.cli.csv;
 
 import io.lynse.cli.rowfile.RowValues;
 import io.lynse.text.CellText;
+import io.lynse.text.NumberForm;
+import io.lynse.text.NumberProfile;
+import io.lynse.text.NumberProfile.Example;
 
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.core.JacksonException;
 
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Collects what the cells of one column look like. It keeps the first example of each kind. */
 final class ColumnProfile {
 
-    record Example(long line, String cell) {}
-
-    private static final Set<String> MISSING =
-            Set.of("na", "n/a", "#n/a", "nan", "null", "none", "-", "\\n");
     private static final Pattern DIGITS = Pattern.compile("0|[1-9][0-9]{0,18}");
-    private static final Pattern CODE = Pattern.compile("\\+?[0-9][0-9 ]*+");
     private static final String LONG_MAX = Long.toString(Long.MAX_VALUE);
 
     /** A float64 holds every integer of 15 digits exactly. A longer one may have been rounded. */
@@ -34,19 +30,11 @@ final class ColumnProfile {
                             + " ]+|(?=.*\\.)[-0.]*+(\\.?[0-9]){18,}");
 
     private final Map<CellType, Example> types = new EnumMap<>(CellType.class);
-    private final Map<NumberForm, Example> forms = new EnumMap<>(NumberForm.class);
+    private final NumberProfile numbers = new NumberProfile();
     private @Nullable Example firstNonInteger;
-    private @Nullable Example firstStray;
     private @Nullable Example firstNonWhole;
     private @Nullable Example firstLossyQuoted;
     private boolean hasUnquotedNumber;
-    private long numbers;
-    private long nonNumbers;
-
-    /** Returns whether a trimmed cell means "no value" in a column that is not text. */
-    static boolean isMissing(String cell) {
-        return cell.length() <= 4 && MISSING.contains(cell.toLowerCase(Locale.ROOT));
-    }
 
     static boolean isBoolean(String cell) {
         return cell.equalsIgnoreCase("true") || cell.equalsIgnoreCase("false");
@@ -74,20 +62,15 @@ final class ColumnProfile {
         var example = new Example(line, cell.substring(0, Math.min(cell.length(), 100)));
         if (firstNonInteger == null && !isIntegerId(cell)) firstNonInteger = example;
         if (firstNonWhole == null && !isWholeId(cell)) firstNonWhole = example;
-        if (isMissing(cell)) return;
+        if (NumberProfile.isMissing(cell)) return;
         NumberForm form = NumberForm.of(cell);
-        if (form == NumberForm.NONE) nonNumbers++;
-        else numbers++;
-        if (form == NumberForm.NONE && firstStray == null && !CODE.matcher(cell).matches()) {
-            firstStray = example;
-        }
+        numbers.add(line, cell, form);
         if (form != NumberForm.NONE) {
             hasUnquotedNumber |= !quoted;
             if (quoted && firstLossyQuoted == null && LOSSY.matcher(cell).matches()) {
                 firstLossyQuoted = example;
             }
         }
-        forms.putIfAbsent(form, example);
         types.putIfAbsent(form == NumberForm.NONE ? typeOf(cell) : CellType.NUMBER, example);
     }
 
@@ -96,16 +79,8 @@ final class ColumnProfile {
         return types.size() == 1 ? types.keySet().iterator().next() : CellType.TEXT;
     }
 
-    @Nullable Example first(NumberForm form) {
-        return forms.get(form);
-    }
-
-    /**
-     * If most cells are numbers, returns the first other cell. A code such as 01234 does not count,
-     * because it shows that the column is text.
-     */
-    @Nullable Example strayAmongNumbers() {
-        return numbers > nonNumbers ? firstStray : null;
+    NumberProfile numbers() {
+        return numbers;
     }
 
     /** Returns the first cell that is not an integer id, or null if all cells are. */

@@ -5,6 +5,9 @@ import static io.lynse.cli.rowfile.RowFileException.quote;
 import io.lynse.cli.rowfile.RowValues;
 import io.lynse.cli.rowfile.VectorText;
 import io.lynse.text.CellText;
+import io.lynse.text.DecimalMark;
+import io.lynse.text.NumberForm;
+import io.lynse.text.NumberProfile;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,7 @@ record CsvColumn(int index, String name, CellType type, DecimalMark mark, boolea
         String cell = CellText.trim(rawCell);
         if (cell.isEmpty()) return true;
         if (type == CellType.TEXT || (type == CellType.JSON && cell.equals("null"))) return false;
-        return ColumnProfile.isMissing(cell);
+        return NumberProfile.isMissing(cell);
     }
 
     @Nullable Object value(String rawCell) {

@@ -1,6 +1,7 @@
 package io.lynse.cli.csv;
 
 import io.lynse.cli.csv.CsvRows.Row;
+import io.lynse.text.NumberForm;
 
 import org.jspecify.annotations.Nullable;
 

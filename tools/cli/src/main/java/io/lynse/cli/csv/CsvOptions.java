@@ -1,6 +1,7 @@
 package io.lynse.cli.csv;
 
 import io.lynse.cli.rowfile.ColumnNames;
+import io.lynse.text.DecimalMark;
 
 import org.jspecify.annotations.Nullable;
 

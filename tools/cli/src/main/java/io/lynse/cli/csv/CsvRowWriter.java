@@ -174,7 +174,7 @@ public final class CsvRowWriter implements RowWriter {
         // In a JSON column, a string has quotes, which the profile has not seen.
         boolean needsDeclaration() {
             return type() != profile.type()
-                    || profile.strayAmongNumbers() != null
+                    || profile.numbers().strayAmongNumbers() != null
                     || (type() == CellType.JSON && hasString);
         }
 

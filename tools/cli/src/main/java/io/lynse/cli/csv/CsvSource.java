@@ -12,6 +12,7 @@ import io.lynse.cli.rowfile.VectorText;
 import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
 import io.lynse.text.CellText;
+import io.lynse.text.DecimalMark;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,13 @@ package io.lynse.cli.csv;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
 
-import io.lynse.cli.csv.ColumnProfile.Example;
 import io.lynse.cli.csv.CsvRecords.Line;
 import io.lynse.cli.rowfile.RowFileException;
 import io.lynse.cli.rowfile.TextFile;
 import io.lynse.text.CellText;
+import io.lynse.text.DecimalMark;
+import io.lynse.text.NumberForm;
+import io.lynse.text.NumberProfile.Example;
 
 import org.jspecify.annotations.Nullable;
 
@@ -192,7 +194,7 @@ final class CsvTable {
 
     // One mistyped number would turn its column into text, and numeric filters would match no row.
     private void rejectStrayCell(int column) throws RowFileException {
-        Example stray = profiles.get(column).strayAmongNumbers();
+        Example stray = profiles.get(column).numbers().strayAmongNumbers();
         if (stray == null
                 || hasChosenType(column)
                 || storedType(column) != null

@@ -3,25 +3,25 @@ package io.lynse.cli.csv;
 import static io.lynse.cli.rowfile.RowFileException.quote;
 
 import io.lynse.cli.csv.CsvRows.Row;
-import io.lynse.cli.rowfile.RowFileException;
+import io.lynse.text.CellText;
+import io.lynse.text.DecimalMark;
+import io.lynse.text.NumberForm;
+import io.lynse.text.NumberProfile;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * Rewrites numbers such as {@code 1.234,5} as {@code 1234.5}, in the columns whose first rows are
  * numbers. All other text stays exact, including codes such as {@code 007} and versions.
  */
 public final class DecimalColumns {
-
-    /** An address such as 192.168.100.200 would also be an integer with grouped digits. */
-    private static final Pattern ADDRESS = Pattern.compile("[0-9]{1,3}(?:\\.[0-9]{1,3}){3}");
 
     private final Map<Integer, DecimalMark> marks = new HashMap<>();
 
@@ -38,26 +38,26 @@ public final class DecimalColumns {
             char delimiter,
             @Nullable DecimalMark given,
             Consumer<String> warnings) {
-        var numeric = new TreeMap<Integer, ColumnProfile>();
+        var numeric = new TreeMap<Integer, NumberProfile>();
         for (int column : names.keySet()) {
-            var profile = new ColumnProfile();
+            var profile = new NumberProfile();
             for (Row row : sample) {
-                String cell = row.cell(column);
-                profile.add(row.line(), ADDRESS.matcher(cell).matches() ? "address" : cell);
+                String cell = CellText.trim(row.cell(column));
+                profile.add(row.line(), cell, NumberProfile.formInLogs(cell));
             }
-            if (profile.type() == CellType.NUMBER || profile.strayAmongNumbers() != null)
-                numeric.put(column, profile);
+            if (profile.isNumeric()) numeric.put(column, profile);
         }
-        var evidence = DecimalMarks.of(LineErrors.UNNAMED, delimiter, numeric.values());
+        Set<NumberForm> file = NumberProfile.formsOf(numeric.values());
         numeric.forEach(
                 (column, profile) -> {
                     String name = names.getOrDefault(column, "");
-                    try {
-                        DecimalMark mark = given != null ? given : evidence.resolve(name, profile);
+                    DecimalMark mark = given != null ? given : profile.mark(file, delimiter);
+                    if (mark != null) {
                         // Without evidence, a later 1,234 must not become 1234.
-                        if (given != null || mark == DecimalMark.COMMA || evidence.fileHasPoint())
-                            marks.put(column, mark);
-                    } catch (RowFileException unclear) {
+                        if (given != null
+                                || mark == DecimalMark.COMMA
+                                || file.contains(NumberForm.POINT)) marks.put(column, mark);
+                    } else {
                         warnings.accept(
                                 ("the decimal mark of column %s is ambiguous, so its values are"
                                                 + " stored as they are written. To convert them,"

@@ -2,30 +2,35 @@ package io.lynse.cli.csv;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
 
-import io.lynse.cli.csv.ColumnProfile.Example;
 import io.lynse.cli.rowfile.RowFileException;
+import io.lynse.text.DecimalMark;
+import io.lynse.text.NumberForm;
+import io.lynse.text.NumberProfile;
+import io.lynse.text.NumberProfile.Example;
 
 import java.util.Collection;
+import java.util.Objects;
+import java.util.Set;
 
 /**
- * Determines the decimal mark of a numeric column. The evidence is, in this order: the column's own
- * cells, the other numeric columns, and a comma as the delimiter.
+ * Determines the decimal mark of a numeric column, or explains why the column has none.
  *
- * @param fileHasPoint whether any numeric column has a cell that requires a decimal point
+ * @param file the forms in all numeric columns
  */
-record DecimalMarks(LineErrors text, char delimiter, boolean fileHasPoint, boolean fileHasComma) {
+record DecimalMarks(LineErrors text, char delimiter, Set<NumberForm> file) {
 
     static DecimalMarks of(LineErrors text, char delimiter, Collection<ColumnProfile> numeric) {
         return new DecimalMarks(
                 text,
                 delimiter,
-                numeric.stream().anyMatch(column -> column.first(NumberForm.POINT) != null),
-                numeric.stream().anyMatch(column -> column.first(NumberForm.COMMA) != null));
+                NumberProfile.formsOf(numeric.stream().map(ColumnProfile::numbers).toList()));
     }
 
     DecimalMark resolve(String name, ColumnProfile column) throws RowFileException {
-        Example point = column.first(NumberForm.POINT);
-        Example comma = column.first(NumberForm.COMMA);
+        DecimalMark mark = column.numbers().mark(file, delimiter);
+        if (mark != null) return mark;
+        Example point = column.numbers().first(NumberForm.POINT);
+        Example comma = column.numbers().first(NumberForm.COMMA);
         if (point != null && comma != null) {
             Example earlier = point.line() < comma.line() ? point : comma;
             Example later = point.line() < comma.line() ? comma : point;
@@ -39,16 +44,7 @@ record DecimalMarks(LineErrors text, char delimiter, boolean fileHasPoint, boole
                                     quote(earlier.cell()),
                                     earlier.line()));
         }
-        if (point != null) return DecimalMark.POINT;
-        if (comma != null) return DecimalMark.COMMA;
-        Example withComma = column.first(NumberForm.AMBIGUOUS_COMMA);
-        Example ambiguous =
-                withComma != null ? withComma : column.first(NumberForm.AMBIGUOUS_POINT);
-        if (ambiguous == null || (fileHasPoint && !fileHasComma)) return DecimalMark.POINT;
-        // Between comma delimiters, "1,2" may be a list. It does not turn 1.234 into 1234.
-        boolean delimiterImpliesPoint = delimiter == ',' && withComma == null;
-        if (fileHasComma && !fileHasPoint && !delimiterImpliesPoint) return DecimalMark.COMMA;
-        if (!fileHasComma && delimiterImpliesPoint) return DecimalMark.POINT;
+        Example ambiguous = Objects.requireNonNull(column.numbers().firstAmbiguous());
         throw text.error(
                 ambiguous.line(),
                 ("%s in column %s is ambiguous: it can mean %s or %s. Pass --decimal point or"

@@ -1,8 +1,8 @@
 package io.lynse.cli.ingest;
 
-import io.lynse.cli.csv.DecimalMark;
 import io.lynse.cli.ingest.TimeValues.DateOrder;
 import io.lynse.events.extract.ZoneNames;
+import io.lynse.text.DecimalMark;
 
 import org.jspecify.annotations.Nullable;
 

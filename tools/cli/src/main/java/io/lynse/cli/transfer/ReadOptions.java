@@ -2,7 +2,6 @@ package io.lynse.cli.transfer;
 
 import io.lynse.cli.csv.CsvOptions;
 import io.lynse.cli.csv.CsvSource;
-import io.lynse.cli.csv.DecimalMark;
 import io.lynse.cli.csv.StoredValues;
 import io.lynse.cli.rowfile.ColumnNames;
 import io.lynse.cli.rowfile.InputFile;
@@ -12,6 +11,7 @@ import io.lynse.cli.rowfile.NpySource;
 import io.lynse.cli.rowfile.RowFileException;
 import io.lynse.cli.rowfile.RowSource;
 import io.lynse.cli.rowfile.TextFile;
+import io.lynse.text.DecimalMark;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
-package io.lynse.cli.csv;
+package io.lynse.text;
 
 import java.math.BigInteger;
 import java.util.regex.Pattern;
 
 /** What the spelling of a cell says about the decimal mark. */
-enum NumberForm {
+public enum NumberForm {
     /** Not a number. This includes codes such as 007 and +4930123, and integers beyond 64 bits. */
     NONE,
     /** A number that has the same value with either mark, such as 12 or 1e5. */
@@ -26,7 +26,7 @@ enum NumberForm {
     private static final Pattern WITH_COMMA = pattern(',', '.');
     private static final Pattern LONG_INTEGER = Pattern.compile("-?[0-9]{19,}");
 
-    static NumberForm of(String cell) {
+    public static NumberForm of(String cell) {
         if (cell.length() > CHARS_MAX) return NONE;
         boolean hasPoint = cell.indexOf('.') >= 0;
         boolean hasComma = cell.indexOf(',') >= 0;
@@ -42,7 +42,7 @@ enum NumberForm {
     }
 
     /** Returns whether the cell is a number if the file uses this mark. */
-    boolean allows(DecimalMark mark) {
+    public boolean allows(DecimalMark mark) {
         return this != NONE && this != (mark == DecimalMark.POINT ? COMMA : POINT);
     }
 

@@ -1,4 +1,4 @@
-package io.lynse.cli.csv;
+package io.lynse.text;
 
 /** The character between the integer part and the fraction of a number. */
 public enum DecimalMark {
@@ -6,7 +6,7 @@ public enum DecimalMark {
     COMMA;
 
     /** Returns a number without its digit grouping and with a decimal point. */
-    String normalize(String number) {
+    public String normalize(String number) {
         char mark = this == POINT ? '.' : ',';
         var plain = new StringBuilder(number.length());
         for (int i = 0; i < number.length(); i++) {
