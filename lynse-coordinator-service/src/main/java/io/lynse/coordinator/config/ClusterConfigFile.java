@@ -1,6 +1,7 @@
 package io.lynse.coordinator.config;
 
 import io.lynse.config.file.JsonKeys;
+import io.lynse.config.file.JsonMistakes;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
@@ -80,7 +81,8 @@ public final class ClusterConfigFile {
                                     ? ""
                                     : ", line " + at.getLineNr() + ", column " + at.getColumnNr())
                             + ": not JSON: "
-                            + ConfigValue.parserMessage(malformed)
+                            + JsonMistakes.explain(text, malformed)
+                                    .orElse(ConfigValue.parserMessage(malformed))
                             + "; expected an object like {\"shard_groups\": [{\"name\": \"sg0\","
                             + " \"primary\": \"http://HOST:PORT\"}]}");
         }

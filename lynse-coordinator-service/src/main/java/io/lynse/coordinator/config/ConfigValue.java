@@ -96,7 +96,11 @@ public record ConfigValue(String path, @Nullable JsonNode node) {
     public long integer(long defaultValue) {
         if (node == null || isAbsent()) return defaultValue;
         if (!node.isIntegralNumber() || !node.canConvertToLong()) {
-            throw invalid("expected a whole number, got " + describe());
+            String digits = describe().replaceAll("\"|\\.0$", "");
+            throw invalid(
+                    "expected a whole number, got "
+                            + describe()
+                            + (digits.matches("\\d{1,18}") ? "; write " + digits : ""));
         }
         return node.longValue();
     }

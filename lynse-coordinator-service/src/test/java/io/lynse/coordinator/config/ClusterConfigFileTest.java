@@ -440,4 +440,19 @@ class ClusterConfigFileTest {
     private static NodeAddress node(int port) {
         return new NodeAddress("127.0.0.1", port);
     }
+
+    @Test
+    void handWrittenMistakesAreNamed() {
+        assertThatThrownBy(() -> parse("{ // groups\n\"shards\": [1,]}"))
+                .hasMessageContaining("remove the comment");
+        assertThatThrownBy(() -> parse("# groups\n{}")).hasMessageContaining("remove the comment");
+        assertThatThrownBy(() -> parse("{\"shards\": [1,]\n/* groups */}"))
+                .hasMessageContaining("remove the comma");
+        assertThatThrownBy(() -> parse("{\"state_path\": /var}"))
+                .hasMessageNotContaining("remove the");
+        for (String count : List.of("\"4096\"", "4096.0")) {
+            assertThatThrownBy(() -> parse("{\"shards\": [1], \"bucket_count\": " + count + "}"))
+                    .hasMessageEndingWith("write 4096");
+        }
+    }
 }

@@ -63,7 +63,8 @@ public record ConfigFile(@Nullable Path path, Map<String, String> values, List<S
                     "config file "
                             + path
                             + " is not JSON: "
-                            + malformed.getOriginalMessage()
+                            + JsonMistakes.explain(text, malformed)
+                                    .orElse(malformed.getOriginalMessage())
                             + (at == null
                                     ? ""
                                     : " (line "
