@@ -81,12 +81,13 @@ ENTRYPOINT ["java", "@jvm.options", "-jar", "app.jar"]
 ENV LYNSE_HOST=0.0.0.0 LYNSE_DATA_DIR=/data
 
 FROM service AS lynse-shard-service
-ENV LYNSE_PORT=7637 LYNSE_CLUSTER_STATE=/data/cluster_state.cache.json
+ENV LYNSE_PORT=7637
 EXPOSE 7637 17637 6333 6334
 HEALTHCHECK --interval=5s --timeout=5s --start-period=120s --retries=6 \
   CMD own="127.0.0.1:${LYNSE_PORT}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
 
 FROM lynse-shard-service AS lynse-coordinator-service
+ENV LYNSE_CLUSTER_STATE=/data/cluster_state.cache.json
 
 # LYNSE_PORT is not set, because it would override the port of `listen` in the YAML file.
 FROM service AS lynse-node

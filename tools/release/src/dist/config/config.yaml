@@ -1,4 +1,4 @@
-# An equal node: see docs/operations/equal-nodes.md. For a single node, delete the cluster block.
+# An equal node: see docs/operations/equal-nodes.md. For a single node, delete the cluster block and shard_api_key.
 listen: "0.0.0.0:3100"
 data_dir: "/var/lib/lynse"
 

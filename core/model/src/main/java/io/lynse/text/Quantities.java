@@ -13,9 +13,17 @@ import java.util.regex.Pattern;
 public final class Quantities {
 
     private static final Pattern SIZE =
-            Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?) ?(?:([kmgt])(?:i?b)?|b)?");
+            Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?) ?(?:([kmgt])i?b?|b)?");
     private static final DurationSyntax DURATION =
             new DurationSyntax("\\d{1,9}(?:\\.\\d{1,9})?", "ms|[smhdw]");
+
+    private static final DurationSyntax DURATION_WITH_YEARS =
+            new DurationSyntax("\\d{1,9}(?:\\.\\d{1,9})?", "ms|[smhdwy]");
+
+    /** The first letter of each word is its unit. A single M is excluded: it may mean months. */
+    private static final Pattern UNIT_WORD =
+            Pattern.compile(
+                    "(?<=\\d)\\h?(m|(?i:ms|[shdwy]|(?:sec|second|min|minute|hr|hour|day|week|yr|year)s?))(?![A-Za-z])\\h?");
 
     private Quantities() {}
 
@@ -32,15 +40,38 @@ public final class Quantities {
         return bytes.longValue();
     }
 
-    /** Parses a duration such as {@code 30d} or {@code 1h30m}. */
+    /**
+     * Parses a duration such as {@code 30d} or {@code 1h30m}. Collections store such text, and
+     * older releases read it, so this syntax must not grow.
+     */
     public static Duration duration(String text) {
-        Duration total =
-                DURATION.sum(text, Duration.ZERO, (sum, part) -> sum.plusMillis(millis(part)));
-        if (total == null || !total.isPositive()) {
-            throw invalid(
-                    text, "a positive duration with a unit (ms, s, m, h, d or w), such as 30d");
-        }
+        return sum(DURATION, text, text, "d or w");
+    }
+
+    /** Like {@link #duration}, but also accepts {@code 1y}, {@code 14D} and {@code 14 days}. */
+    public static Duration lenientDuration(String text) {
+        String compact =
+                UNIT_WORD
+                        .matcher(text)
+                        .replaceAll(
+                                word -> {
+                                    String unit = word.group(1).toLowerCase(Locale.ROOT);
+                                    return unit.equals("ms") ? unit : unit.substring(0, 1);
+                                });
+        Duration total = sum(DURATION_WITH_YEARS, compact, text, "d, w or y");
+        if (total.compareTo(Duration.ofMillis(Long.MAX_VALUE)) >= 0)
+            throw invalid(text, "a duration below 2^63 milliseconds");
         return total;
+    }
+
+    private static Duration sum(
+            DurationSyntax syntax, String compact, String text, String longUnits) {
+        Duration total =
+                syntax.sum(compact, Duration.ZERO, (sum, part) -> sum.plusMillis(millis(part)));
+        if (total != null && total.isPositive()) return total;
+        throw invalid(
+                text,
+                "a positive duration with a unit (ms, s, m, h, " + longUnits + "), such as 30d");
     }
 
     private static long millis(DurationSyntax.Part part) {

@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.config.SettingsException;
 import io.lynse.config.command.ServeCommand;
 import io.lynse.config.command.ServeOptions;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Service;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
@@ -71,7 +72,8 @@ public final class CoordinatorMain implements Callable<Integer> {
         properties.put("lynse.claim-anchor", settings.statePath() + ".id");
         try {
             CoordinatorNode.start(
-                    ServiceApplication.ofCluster(serve, CoordinatorNode.class, properties),
+                    ServiceApplication.inLayout(
+                            Layout.COORDINATOR, serve, CoordinatorNode.class, properties),
                     settings);
             return 0;
         } catch (RuntimeException failed) {

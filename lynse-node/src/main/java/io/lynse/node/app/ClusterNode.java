@@ -2,7 +2,6 @@ package io.lynse.node.app;
 
 import io.lynse.config.definition.HostPort;
 import io.lynse.config.settings.ClusterBlock;
-import io.lynse.config.settings.CoordinationSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -144,7 +143,7 @@ class ClusterNode {
                 node.cluster().nodeId(),
                 (self.secure() ? "https://" : "http://")
                         + new HostPort(self.host(), node.httpPort()),
-                CoordinationSettings.defaults().lease(),
+                node.lease(),
                 bootstrap.owners(),
                 UNLIMITED);
     }

@@ -4,9 +4,11 @@ import io.lynse.config.SettingsException;
 import io.lynse.config.command.ServeCommand;
 import io.lynse.config.command.ServeOptions;
 import io.lynse.config.definition.HostPort;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Service;
 import io.lynse.config.settings.ApiKeys;
 import io.lynse.config.settings.ClusterBlock;
+import io.lynse.config.settings.CoordinationSettings;
 import io.lynse.config.settings.NodeKeySettings;
 import io.lynse.config.settings.QdrantSettings;
 import io.lynse.config.settings.ServerSettings;
@@ -145,6 +147,8 @@ public final class ServerMain implements Callable<Integer> {
         LoggingSystem.get(ServerMain.class.getClassLoader())
                 .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
         var _ = resolve(listen);
+        serve.warnings(cluster == null ? Layout.STANDALONE : Layout.EQUAL_NODE)
+                .forEach(ServerMain::warn);
         ConfigCheck.checkProperties(serve).ifPresent(ServerMain::warn);
         ConfigCheck.checkDataDirectory(serve.process().dataDir()).ifPresent(ServerMain::warn);
         ConfigCheck.effectiveSettings(listen, cluster, serve).forEach(System.out::println);
@@ -209,7 +213,8 @@ public final class ServerMain implements Callable<Integer> {
                         serve.process().dataDir(),
                         serve.process().host(),
                         serve.process().port(),
-                        nodeKeys());
+                        nodeKeys(),
+                        serve.get(CoordinationSettings.class).lease());
         checkPortIsFree(
                 "cluster.grpc_port", new HostPort(serve.process().host(), block.grpcPort()));
         System.out.printf(
@@ -223,7 +228,9 @@ public final class ServerMain implements Callable<Integer> {
                 Map.of("spring.lifecycle.timeout-per-shutdown-phase", "10s");
         new ClusterNodeRunner(
                         settings,
-                        () -> ServiceApplication.ofCluster(serve, ClusterNode.class, properties))
+                        () ->
+                                ServiceApplication.inLayout(
+                                        Layout.EQUAL_NODE, serve, ClusterNode.class, properties))
                 .start();
         return 0;
     }

@@ -60,4 +60,21 @@ class ServerMainIT {
         assertThat(errors.toString(UTF_8)).contains("data_dir", "cluster block");
         assertThat(directory.toFile().listFiles()).containsExactly(cache.toFile());
     }
+
+    @Test
+    void checkWarnsOfASettingOnlyIfTheLayoutIgnoresIt(@TempDir Path directory) {
+        var args = List.of("--check", "--read-from=primary", "--data-dir=" + directory);
+        var cluster =
+                Map.of(
+                        "LYNSE_CLUSTER_NODE_ID",
+                        "a",
+                        "LYNSE_CLUSTER_ROLES",
+                        "meta",
+                        "LYNSE_CLUSTER_SEEDS",
+                        "localhost");
+        assertThat(ServerMain.run(args, cluster)).isZero();
+        assertThat(errors.toString(UTF_8)).isEmpty();
+        assertThat(ServerMain.run(args, Map.of())).isZero();
+        assertThat(errors.toString(UTF_8)).contains("warning: read_from").hasLineCount(1);
+    }
 }

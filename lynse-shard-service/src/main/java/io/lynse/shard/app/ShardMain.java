@@ -2,6 +2,7 @@ package io.lynse.shard.app;
 
 import io.lynse.config.command.ServeCommand;
 import io.lynse.config.command.ServeOptions;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Service;
 import io.lynse.config.settings.ProcessSettings;
 import io.lynse.http.app.ServiceApplication;
@@ -50,7 +51,7 @@ public final class ShardMain implements Callable<Integer> {
      * @return the exit code: 0 once the node is serving
      */
     public static int startStandalone(String command, ServeOptions options) {
-        return start(command, options, false);
+        return start(command, options, Layout.STANDALONE);
     }
 
     @Override
@@ -60,10 +61,12 @@ public final class ShardMain implements Callable<Integer> {
         System.out.printf(
                 "Starting LynseDB server on %s:%d (root: %s)%n",
                 process.host(), process.port(), process.dataDir());
-        return start("lynse serve", options, !process.disableInternalRpc());
+        return start("lynse serve", options, Layout.SHARD_NODE);
     }
 
-    private static int start(String command, ServeOptions options, boolean listensForGrpc) {
+    private static int start(String command, ServeOptions options, Layout layout) {
+        boolean listensForGrpc =
+                layout == Layout.SHARD_NODE && !options.process().disableInternalRpc();
         Map<String, Object> properties =
                 Map.of(
                         "lynse.grpc.enabled",
@@ -72,7 +75,8 @@ public final class ShardMain implements Callable<Integer> {
                         SHUTDOWN_PHASE_TIMEOUT);
         try {
             FatalErrorShutdown.startMonitor(
-                    ServiceApplication.of(options, ShardNode.class, properties).run());
+                    ServiceApplication.inLayout(layout, options, ShardNode.class, properties)
+                            .run());
             return 0;
         } catch (RuntimeException failed) {
             System.err.println(command + ": " + ShardStartupException.explain(failed));

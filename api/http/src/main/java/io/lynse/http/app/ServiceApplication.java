@@ -2,6 +2,7 @@ package io.lynse.http.app;
 
 import io.lynse.config.SettingsException;
 import io.lynse.config.command.ServeOptions;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.settings.LogFormat;
 import io.lynse.config.settings.LoggingSettings;
 import io.lynse.config.settings.TlsSettings;
@@ -63,12 +64,15 @@ public final class ServiceApplication {
         return application;
     }
 
-    /** Like {@link #of}, for a cluster, whose collections have no default row limit. */
-    public static SpringApplication ofCluster(
-            ServeOptions options, Class<?> main, Map<String, Object> overrides) {
+    /** Like {@link #of}, with the warnings and the defaults of a layout. */
+    public static SpringApplication inLayout(
+            Layout layout, ServeOptions options, Class<?> main, Map<String, Object> overrides) {
         var properties = new LinkedHashMap<>(overrides);
-        if (!options.isSet("--max-collection-vectors"))
+        boolean isCluster = layout == Layout.COORDINATOR || layout == Layout.EQUAL_NODE;
+        if (isCluster && !options.isSet("--max-collection-vectors"))
             properties.put("lynse.http.max-collection-vectors", 0L);
-        return of(options, main, properties);
+        SpringApplication application = of(options, main, properties);
+        application.addListeners(new SettingsLog(options.warnings(layout)));
+        return application;
     }
 }

@@ -148,7 +148,7 @@ public final class RetentionController {
     }
 
     private static Duration duration(String text) {
-        Duration retention = Quantities.duration(text);
+        Duration retention = Quantities.lenientDuration(text);
         if (retention.compareTo(RETENTION_MAX) > 0)
             throw new IllegalArgumentException(
                     "the maximum is " + DurationText.exact(RETENTION_MAX));

@@ -1,10 +1,13 @@
 package io.lynse.config.command;
 
 import io.lynse.config.SettingsException;
+import io.lynse.config.definition.Definition;
 import io.lynse.config.definition.Env;
+import io.lynse.config.definition.Setting;
 import io.lynse.config.environment.Variables;
 import io.lynse.config.file.ConfigFile;
 import io.lynse.config.settings.AllSettings;
+import io.lynse.config.settings.CoordinationSettings;
 import io.lynse.text.Spelling;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -37,10 +43,16 @@ final class OptionSources implements IDefaultValueProvider {
 
     private final Map<String, String> environment;
     private final ConfigFile file;
+
+    /** Whether the reader of the YAML file has already merged the variables into its values. */
+    private final boolean isYaml;
+
+    private final Set<String> matchedFlags = new HashSet<>();
     private final Map<String, String> origins = new HashMap<>();
     private final Map<String, String> unresolvedByFlag = new TreeMap<>();
 
-    OptionSources(Map<String, String> environment, ConfigFile file) {
+    OptionSources(Map<String, String> environment, ConfigFile file, boolean isYaml) {
+        this.isYaml = isYaml;
         this.environment = environment;
         this.file = file;
     }
@@ -51,7 +63,10 @@ final class OptionSources implements IDefaultValueProvider {
      */
     static OptionSources of(List<String> args, Map<String, String> environment) {
         return of(
-                args, environment, path -> path == null ? ConfigFile.NONE : ConfigFile.read(path));
+                args,
+                environment,
+                path -> path == null ? ConfigFile.NONE : ConfigFile.read(path),
+                false);
     }
 
     /**
@@ -60,7 +75,8 @@ final class OptionSources implements IDefaultValueProvider {
     static OptionSources of(
             List<String> args,
             Map<String, String> environment,
-            Function<@Nullable Path, ConfigFile> reader) {
+            Function<@Nullable Path, ConfigFile> reader,
+            boolean isYaml) {
         Path path = null;
         for (int i = 0; i < args.size(); i++) {
             String arg = args.get(i);
@@ -68,17 +84,15 @@ final class OptionSources implements IDefaultValueProvider {
                 path = Path.of(arg.substring(CONFIG.length() + 1));
             } else if (arg.equals(CONFIG) && i + 1 < args.size()) path = Path.of(args.get(i + 1));
         }
-        return new OptionSources(environment, reader.apply(path));
+        return new OptionSources(environment, reader.apply(path), isYaml);
     }
 
     @Override
     public @Nullable String defaultValue(ArgSpec arg) {
         if (!(arg instanceof OptionSpec option)) return null;
-        for (String variable : variables(option)) {
-            String value = environment.get(variable);
-            if (value != null && !value.isBlank() && !Variables.isServiceLink(variable, value)) {
-                return from("environment variable " + variable, option, value);
-            }
+        for (String variable : isLenient(option) ? List.<String>of() : variables(option)) {
+            String value = variable(variable).orElse(null);
+            if (value != null) return from("environment variable " + variable, option, value);
         }
         for (String key : keys(option)) {
             String value = file.values().get(key);
@@ -88,6 +102,65 @@ final class OptionSources implements IDefaultValueProvider {
             }
         }
         return null;
+    }
+
+    boolean isYaml() {
+        return isYaml;
+    }
+
+    /** Returns whether {@link Setting#lenient} applies to the option in this command. */
+    boolean isLenient(OptionSpec option) {
+        return isYaml && setting(option).filter(setting -> setting.setting().lenient()).isPresent();
+    }
+
+    private static Optional<Definition> setting(OptionSpec option) {
+        return AllSettings.DEFINITIONS.stream()
+                .filter(setting -> setting.field().equals(option.userObject()))
+                .findFirst();
+    }
+
+    /** Returns whether the command line, a variable or the file sets the option. */
+    boolean supplies(OptionSpec option) {
+        return origins.containsKey(option.longestName())
+                || matchedFlags.contains(option.longestName());
+    }
+
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name))
+                .filter(value -> !value.isBlank() && !Variables.isServiceLink(name, value));
+    }
+
+    /** Returns the text that Spring finds for a property. */
+    Optional<String> property(String name) {
+        return Optional.ofNullable(System.getProperty(name))
+                .or(() -> variable(Definition.variableOf(name)));
+    }
+
+    /** Returns the text of a setting for which the command has no flag. */
+    Optional<String> withoutFlag(Definition setting) {
+        return Optional.ofNullable(setting.property())
+                .flatMap(this::property)
+                .or(
+                        () ->
+                                variables(setting).stream()
+                                        .flatMap(name -> variable(name).stream())
+                                        .findFirst())
+                .or(
+                        () ->
+                                keys(setting.flags()).stream()
+                                        .map(file.values()::get)
+                                        .filter(Objects::nonNull)
+                                        .findFirst());
+    }
+
+    static List<String> variables(Definition setting) {
+        return setting.flags().contains("--metadata-owners")
+                ? List.of(CoordinationSettings.OWNERS_VARIABLE)
+                : setting.allVariables();
+    }
+
+    void recordFlags(ParseResult parsed) {
+        parsed.matchedOptions().forEach(option -> matchedFlags.add(option.longestName()));
     }
 
     /**
@@ -135,8 +208,12 @@ final class OptionSources implements IDefaultValueProvider {
         var supplied = new HashSet<String>();
         for (OptionSpec option : parsed.commandSpec().options()) {
             known.addAll(variables(option));
-            if (parsed.hasMatchedOption(option) || isInFile(option))
-                supplied.addAll(variables(option));
+            // The reader of the YAML file has already checked the variables of its keys.
+            if (parsed.hasMatchedOption(option)
+                    || isInFile(option)
+                    || setting(option)
+                            .filter(setting -> isYaml && setting.yamlKey() != null)
+                            .isPresent()) supplied.addAll(variables(option));
         }
         var values = new ArrayList<>(file.values().values());
         values.addAll(parsed.expandedArgs());

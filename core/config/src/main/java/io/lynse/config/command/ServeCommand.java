@@ -37,7 +37,7 @@ public final class ServeCommand {
             ServeOptions options,
             List<String> args,
             Map<String, String> environment) {
-        return run(command, options, args, () -> OptionSources.of(args, environment), true);
+        return run(command, options, args, () -> OptionSources.of(args, environment));
     }
 
     /**
@@ -62,16 +62,15 @@ public final class ServeCommand {
                         OptionSources.of(
                                 args,
                                 environment,
-                                path -> new ConfigFile(path, reader.apply(path), List.of())),
-                false);
+                                path -> new ConfigFile(path, reader.apply(path), List.of()),
+                                true));
     }
 
     private static int run(
             Object command,
             ServeOptions options,
             List<String> args,
-            Supplier<OptionSources> readSources,
-            boolean warnsAboutVariables) {
+            Supplier<OptionSources> readSources) {
         shortenDnsCaching();
         var line = new CommandLine(command).setHelpFactory(ServeCommand::help);
         line.getCommandSpec().version(ProductVersion.line());
@@ -96,8 +95,9 @@ public final class ServeCommand {
                     try {
                         sources.checkKeys(line.getCommandSpec().options());
                         List<String> warnings = sources.checkVariables(parsed);
-                        if (warnsAboutVariables) warnings.forEach(warning -> warn(line, warning));
-                        options.check();
+                        if (!sources.isYaml()) warnings.forEach(warning -> warn(line, warning));
+                        sources.recordFlags(parsed);
+                        options.check(sources);
                     } catch (SettingsException invalid) {
                         throw new ParameterException(line, invalid.getMessage());
                     }

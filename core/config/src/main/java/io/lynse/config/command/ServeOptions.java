@@ -2,8 +2,10 @@ package io.lynse.config.command;
 
 import io.lynse.config.SettingsException;
 import io.lynse.config.definition.Definition;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Service;
 import io.lynse.config.definition.Syntax;
+import io.lynse.config.file.ConfigFile;
 import io.lynse.config.settings.AllSettings;
 import io.lynse.config.settings.LoggingSettings;
 import io.lynse.config.settings.ProcessSettings;
@@ -14,17 +16,22 @@ import io.lynse.config.settings.TlsSettings;
 import io.lynse.objectstore.store.ObjectStoreSettings;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.unit.DataSize;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A picocli mixin with a flag for each setting of a service. A command that uses it starts through
@@ -35,6 +42,7 @@ import java.util.Optional;
 public final class ServeOptions {
 
     private final Map<Definition, OptionSpec> options = new LinkedHashMap<>();
+    private OptionSources sources = new OptionSources(Map.of(), ConfigFile.NONE, false);
 
     /** Creates the flags that all services share. */
     public ServeOptions() {
@@ -61,7 +69,8 @@ public final class ServeOptions {
     }
 
     /**
-     * Returns a record of settings that all have a flag.
+     * Returns a record of settings that all have a flag. The flags of other services have their
+     * defaults.
      *
      * @throws SettingsException if a value is invalid
      */
@@ -110,7 +119,8 @@ public final class ServeOptions {
      *
      * @throws SettingsException if a flag has an invalid value
      */
-    void check() {
+    void check(OptionSources parsedSources) {
+        sources = parsedSources;
         var _ = springProperties();
         var _ = get(RestoreSettings.class);
         var _ = objectStore();
@@ -126,7 +136,11 @@ public final class ServeOptions {
     public Map<String, Object> springProperties() {
         var properties = new LinkedHashMap<>(process().springProperties());
         properties.putAll(get(LoggingSettings.class).springProperties());
-        for (Definition setting : options.keySet()) {
+        for (Definition setting : AllSettings.DEFINITIONS) {
+            OptionSpec option = options.get(setting);
+            if (setting.flags().isEmpty()) convertUnit(setting, properties);
+            if (option == null || (sources.isLenient(option) && !sources.supplies(option)))
+                continue;
             Object value = value(setting);
             String property = setting.property();
             if (property == null || value == null) continue;
@@ -136,6 +150,75 @@ public final class ServeOptions {
             properties.put(property, setting.syntax().toSpring(value));
         }
         return properties;
+    }
+
+    /**
+     * Lets a property have the units of the flags. A text that Spring accepts keeps its meaning.
+     */
+    private void convertUnit(Definition setting, Map<String, Object> properties) {
+        String property = setting.property();
+        String text = property == null ? "" : sources.property(property).orElse("").strip();
+        if (property == null || text.isEmpty()) return;
+        try {
+            if (setting.syntax() == Syntax.SIZE) DataSize.parse(text);
+            if (setting.syntax() == Syntax.DURATION) DurationStyle.detectAndParse(text);
+        } catch (IllegalArgumentException unknownToSpring) {
+            try {
+                Object value = setting.parse(text);
+                if (value != null) properties.put(property, setting.syntax().toSpring(value));
+            } catch (SettingsException invalid) {
+                // Spring reports the value if this process reads the property.
+            }
+        }
+    }
+
+    /** Returns one line for each setting that has no effect or a suspicious value. */
+    public List<String> warnings(Layout layout) {
+        var given = new HashMap<Definition, String>();
+        for (Definition setting : AllSettings.DEFINITIONS) {
+            givenText(setting)
+                    .filter(text -> !text.isEmpty())
+                    .ifPresent(text -> given.put(setting, text));
+        }
+        var warnings = new ArrayList<>(new SettingWarnings(layout, given).all());
+        Map<String, Object> properties = springProperties();
+        options.forEach(
+                (setting, option) -> {
+                    String property = setting.property();
+                    if (property != null
+                            && properties.containsKey(property)
+                            && !sources.supplies(option)
+                            && sources.property(property).isPresent()) {
+                        warnings.add(
+                                "%s (%s) has no effect; use %s"
+                                        .formatted(
+                                                property,
+                                                Definition.variableOf(property),
+                                                option.longestName()));
+                    }
+                });
+        return warnings;
+    }
+
+    private Optional<String> givenText(Definition setting) {
+        OptionSpec option = options.get(setting);
+        if (option == null) {
+            // LYNSE_DATA_DIR belongs to both a flag and a YAML key.
+            boolean isOwn =
+                    options.keySet().stream()
+                            .allMatch(
+                                    other ->
+                                            Collections.disjoint(
+                                                    other.variables(), setting.variables()));
+            return isOwn ? sources.withoutFlag(setting) : Optional.empty();
+        }
+        Object value = sources.supplies(option) ? option.getValue() : null;
+        if (value instanceof List<?> items)
+            return Optional.of(
+                    items.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        if (setting.syntax() == Syntax.SWITCH && Boolean.FALSE.equals(value))
+            return Optional.empty();
+        return Optional.ofNullable(value).map(Object::toString);
     }
 
     /** Returns the text of each flag's effective value, without secrets. It is empty if unset. */
@@ -166,8 +249,7 @@ public final class ServeOptions {
         OptionSpec option = options.get(setting);
         String property = setting.property();
         if (option == null || option.getValue() == null || property == null) return false;
-        return setting.allVariables()
-                .contains(property.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT));
+        return setting.allVariables().contains(Definition.variableOf(property));
     }
 
     private static boolean isEmpty(Object value) {
@@ -176,8 +258,9 @@ public final class ServeOptions {
 
     private @Nullable Object value(Definition setting) {
         OptionSpec option = options.get(setting);
-        if (option == null) throw new IllegalStateException(setting.field() + " has no flag here");
-        Object given = option.getValue();
+        if (setting.flags().isEmpty())
+            throw new IllegalStateException(setting.field() + " has no flag");
+        Object given = option == null ? null : option.getValue();
         return setting.parse(given);
     }
 

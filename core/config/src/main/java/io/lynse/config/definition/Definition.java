@@ -198,7 +198,12 @@ public final class Definition {
     public List<String> allVariables() {
         String property = property();
         if (!variables.isEmpty() || property == null) return variables;
-        return List.of(property.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT));
+        return List.of(variableOf(property));
+    }
+
+    /** Returns the variable from which Spring reads a property. */
+    public static String variableOf(String property) {
+        return property.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
     }
 
     /** Returns the path of the key in the YAML file, such as {@code storage.s3_bucket}, if any. */
@@ -226,6 +231,14 @@ public final class Definition {
     public boolean appliesTo(Service service) {
         Service[] own = setting.services();
         return List.of(own.length == 0 ? group.services() : own).contains(service);
+    }
+
+    public boolean hasEffectIn(Layout layout) {
+        if (!appliesTo(layout.service) || List.of(setting.ignoredIn()).contains(layout))
+            return false;
+        if (layout != Layout.STANDALONE) return true;
+        // A standalone node is a shard node with the YAML keys for its address and its directory.
+        return appliesTo(Service.SHARD) || (!group.hasFlags() && setting.section().isEmpty());
     }
 
     /** Returns the default as a user would write it, if the setting has a fixed default. */
@@ -264,7 +277,8 @@ public final class Definition {
      */
     public void checkYaml(String text) {
         if (setting.choices().length > 0) ValueSyntax.oneOf(text, setting.choices());
-        if (syntax.flagType == boolean.class) ValueSyntax.oneOf(text, "true", "false");
+        if (syntax.flagType == boolean.class && !text.matches("(?i)yes|no|on|off|1|0"))
+            ValueSyntax.oneOf(text, "true", "false");
         if (syntax == Syntax.URL) ValueSyntax.httpUrl(text);
         if (syntax == Syntax.INT || syntax == Syntax.LONG) {
             long typeMax = syntax == Syntax.INT ? Integer.MAX_VALUE : Long.MAX_VALUE;

@@ -64,4 +64,19 @@ public @interface Setting {
 
     /** Overrides {@link SettingGroup#services}. */
     Service[] services() default {};
+
+    /** The layouts that accept the setting although it has no effect there. They log a warning. */
+    Layout[] ignoredIn() default {};
+
+    /** What the setting still affects in the layouts of {@link #ignoredIn}, if anything. */
+    String exceptFor() default "";
+
+    /** The flags of which one must be set for this setting to have an effect. */
+    String[] needs() default {};
+
+    /**
+     * Whether {@code lynse server} 0.4.0 ignored the variable, and read only the Spring property.
+     * That command still reads the property, and only warns about an invalid variable or key.
+     */
+    boolean lenient() default false;
 }

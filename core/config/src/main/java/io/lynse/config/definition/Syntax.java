@@ -39,7 +39,7 @@ public enum Syntax {
     /** A number of milliseconds. Write its default with the unit {@code ms}. */
     MILLIS(Integer.class, "MS"),
     URL(String.class, "URL"),
-    /** {@code HOST:PORT}, or {@code :PORT} for all interfaces. */
+    /** {@code HOST:PORT}, {@code :PORT} for all interfaces, or {@code PORT} for localhost. */
     LISTEN(String.class, "HOST:PORT"),
     LISTEN_OR_OFF(String.class, "HOST:PORT"),
     /** The cluster port of a node, as {@code HOST} or {@code HOST:PORT}. */
@@ -90,11 +90,11 @@ public enum Syntax {
             case LONG -> Long.valueOf(text);
             case SWITCH, NEGATABLE, BOOLEAN, OPTIONAL_BOOLEAN -> Boolean.valueOf(text);
             case SIZE -> DataSize.ofBytes(Quantities.bytes(text));
-            case DURATION -> Quantities.duration(text);
+            case DURATION -> Quantities.lenientDuration(text);
             case MEGABYTES -> DataSize.ofMegabytes(Long.parseLong(text));
-            case SECONDS -> Duration.ofMillis(Math.round(Double.parseDouble(text) * 1000));
+            case SECONDS -> Duration.ofMillis(Math.round(ValueSyntax.seconds(text) * 1000));
             case MILLIS -> Duration.ofMillis(Long.parseLong(text));
-            case LISTEN -> HostPort.parseListen(text);
+            case LISTEN -> HostPort.parseListen(text.matches("\\d+") ? "localhost:" + text : text);
             case LISTEN_OR_OFF ->
                     text.matches("off|false") ? null : HostPort.parseListen(text).toString();
             case ADDRESS -> ValueSyntax.address(text);

@@ -33,6 +33,14 @@ final class ValueSyntax {
         return text;
     }
 
+    static double seconds(String text) {
+        try {
+            return Double.parseDouble(text);
+        } catch (NumberFormatException malformed) {
+            throw invalid(text, "a number of seconds without a unit, such as 2.5");
+        }
+    }
+
     static void httpUrl(String text) {
         // The message omits the value, because a URL can contain a password.
         if (!text.matches("https?://[^\\s/]+(/\\S*)?")) {

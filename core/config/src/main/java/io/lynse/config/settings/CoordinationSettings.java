@@ -1,6 +1,5 @@
 package io.lynse.config.settings;
 
-import io.lynse.config.definition.Definition;
 import io.lynse.config.definition.Env;
 import io.lynse.config.definition.Service;
 import io.lynse.config.definition.Setting;
@@ -51,6 +50,8 @@ public record CoordinationSettings(
                 @Nullable String id,
         @Env("LYNSE_COORDINATOR_LEASE_SECS")
                 @Setting(
+                        services = {Service.COORDINATOR, Service.NODE},
+                        lenient = true,
                         syntax = Syntax.SECONDS,
                         min = 1,
                         help =
@@ -83,8 +84,4 @@ public record CoordinationSettings(
 
     /** Unlike other variables, this one ranks below {@code cluster.json}, as in LynseDB. */
     public static final String OWNERS_VARIABLE = "LYNSE_CLUSTER_METADATA_OWNERS";
-
-    public static CoordinationSettings defaults() {
-        return Definition.create(CoordinationSettings.class, setting -> setting.parse(null));
-    }
 }

@@ -35,6 +35,7 @@ public record EmbeddingSettings(
                 @Nullable String model,
         @Env("LYNSE_EMBEDDINGS_API_KEY")
                 @Setting(
+                        needs = "--embeddings-url",
                         section = "embeddings",
                         label = "KEY",
                         secret = true,
@@ -49,16 +50,19 @@ public record EmbeddingSettings(
                 @Nullable String caBundle,
         @Env("LYNSE_EMBEDDINGS_QUERY_PREFIX")
                 @Setting(
+                        needs = "--embeddings-url",
                         section = "embeddings",
                         help = "Text before each query, such as `query:`. A space follows it.")
                 @Nullable String queryPrefix,
         @Env("LYNSE_EMBEDDINGS_DOCUMENT_PREFIX")
                 @Setting(
+                        needs = "--embeddings-url",
                         section = "embeddings",
                         help = "Text before each document, such as `passage:`. A space follows it.")
                 @Nullable String documentPrefix,
         @Env("LYNSE_EMBEDDINGS_BATCH_SIZE")
                 @Setting(
+                        needs = "--embeddings-url",
                         section = "embeddings",
                         min = 1,
                         max = 256,
@@ -67,6 +71,7 @@ public record EmbeddingSettings(
                 int batchSize,
         @Env("LYNSE_EMBEDDINGS_MAX_CONCURRENT")
                 @Setting(
+                        needs = "--embeddings-url",
                         section = "embeddings",
                         min = 1,
                         max = 64,
@@ -75,6 +80,7 @@ public record EmbeddingSettings(
                 int maxConcurrent,
         @Env("LYNSE_EMBEDDINGS_TIMEOUT")
                 @Setting(
+                        needs = "--embeddings-url",
                         section = "embeddings",
                         min = 1,
                         help = "Time limit for one batch, including waiting and retries.")

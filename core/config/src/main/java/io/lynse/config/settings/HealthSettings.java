@@ -13,11 +13,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import java.time.Duration;
 
 /** The settings of failure detection. */
-@SettingGroup(topic = "coordinator", services = Service.COORDINATOR)
+@SettingGroup(
+        topic = "coordinator",
+        services = {Service.COORDINATOR, Service.NODE})
 @ConfigurationProperties("lynse.health")
 public record HealthSettings(
         @Env("LYNSE_HEALTH_INTERVAL_SECS")
                 @Setting(
+                        lenient = true,
                         syntax = Syntax.SECONDS,
                         min = 1,
                         help =
@@ -27,12 +30,14 @@ public record HealthSettings(
                 Duration interval,
         @Env("LYNSE_HEALTH_FAILURES")
                 @Setting(
+                        lenient = true,
                         min = 1,
                         help = "Number of consecutive failed probes that marks a node unhealthy.")
                 @DefaultValue("3")
                 int failures,
         @Env("LYNSE_HEALTH_FAST_FAILOVER")
                 @Setting(
+                        lenient = true,
                         help =
                                 "Probes a node before the next interval if it refuses connections"
                                         + " or if requests to it fail. Takes `true` or `false`.")
@@ -40,6 +45,7 @@ public record HealthSettings(
                 boolean fastFailover,
         @Env("LYNSE_REQUIRE_WITNESS")
                 @Setting(
+                        lenient = true,
                         help =
                                 "Promotes a restarted member only after another in-sync member"
                                     + " confirms that its log is current. Takes `true` or `false`."

@@ -2,6 +2,7 @@ package io.lynse.config.settings;
 
 import io.lynse.config.definition.Definition;
 import io.lynse.config.definition.Env;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 import io.lynse.config.definition.Syntax;
@@ -118,6 +119,8 @@ public record HttpApiSettings(
                 long maxCollectionVectors,
         @Env("LYNSE_MAX_COLLECTION_VECTOR_BYTES")
                 @Setting(
+                        ignoredIn = {Layout.COORDINATOR, Layout.EQUAL_NODE},
+                        exceptFor = "loading snapshots",
                         label = "BYTES",
                         min = 0,
                         yaml = false,

@@ -2,6 +2,7 @@ package io.lynse.config.settings;
 
 import io.lynse.config.definition.Definition;
 import io.lynse.config.definition.Env;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 import io.lynse.config.definition.Syntax;
@@ -33,6 +34,7 @@ public record LogApiSettings(
                 @Nullable Duration retention,
         @Env("LYNSE_STORAGE_COMPRESSION")
                 @Setting(
+                        ignoredIn = Layout.COORDINATOR,
                         section = "storage",
                         label = "CODEC",
                         choices = {"lz4", "zstd"},
@@ -48,6 +50,7 @@ public record LogApiSettings(
                 DataSize flushThreshold,
         @Env("LYNSE_STORAGE_CACHE_MAX_BYTES")
                 @Setting(
+                        ignoredIn = Layout.COORDINATOR,
                         section = "storage",
                         min = 0,
                         help =

@@ -13,6 +13,7 @@ import java.time.Duration;
 @ConfigurationProperties("lynse")
 public record MaintenanceSettings(
         @Setting(
+                        needs = {"--storage-s3-bucket", "--storage-object-store-dir"},
                         help =
                                 "Time between two"
                                     + " [sweeps](../operations/backup.md#delete-backups-and-free-their-space)"

@@ -1,6 +1,7 @@
 package io.lynse.config.settings;
 
 import io.lynse.config.definition.Env;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 
@@ -71,6 +72,12 @@ public record ProcessSettings(
                 @Nullable Path config,
         @Env("LYNSE_SERVER_WORKERS")
                 @Setting(
+                        ignoredIn = {
+                            Layout.SHARD_NODE,
+                            Layout.COORDINATOR,
+                            Layout.EQUAL_NODE,
+                            Layout.STANDALONE
+                        },
                         flags = "--workers",
                         yaml = false,
                         help =
@@ -87,6 +94,7 @@ public record ProcessSettings(
                 int keepAliveSecs,
         @Env("LYNSE_DISABLE_INTERNAL_RPC")
                 @Setting(
+                        ignoredIn = Layout.COORDINATOR,
                         yaml = false,
                         help =
                                 "A shard node does not open its gRPC port. Replication and Raft"

@@ -47,6 +47,7 @@ public record QdrantSettings(
                 String database,
         @Env("LYNSE_QDRANT_CORS_ORIGINS")
                 @Setting(
+                        needs = "--qdrant-http-port",
                         section = "qdrant",
                         label = "ORIGIN",
                         help =
@@ -57,6 +58,7 @@ public record QdrantSettings(
                 List<String> corsOrigins,
         @Env("LYNSE_QDRANT_REQUIRE_CONDITIONS")
                 @Setting(
+                        needs = {"--qdrant-http-port", "--qdrant-grpc-port"},
                         section = "qdrant",
                         help =
                                 "Refuses a Qdrant deletion or update whose filter has no condition,"

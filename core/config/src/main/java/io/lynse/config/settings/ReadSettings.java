@@ -10,11 +10,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /** The settings of read routing. */
-@SettingGroup(topic = "coordinator", services = Service.COORDINATOR)
+@SettingGroup(
+        topic = "coordinator",
+        services = {Service.COORDINATOR, Service.NODE})
 @ConfigurationProperties("lynse.reads")
 public record ReadSettings(
         @Env("LYNSE_READ_FROM")
                 @Setting(
+                        lenient = true,
                         label = "MEMBERS",
                         choices = {"any", "primary"},
                         help =

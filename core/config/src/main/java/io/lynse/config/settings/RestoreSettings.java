@@ -28,6 +28,7 @@ public record RestoreSettings(
                 String fromBackup,
         @Env("LYNSE_ACCEPT_DATA_LOSS")
                 @Setting(
+                        needs = {"--storage-s3-bucket", "--storage-object-store-dir"},
                         yaml = false,
                         help =
                                 "A restore leaves out [lost and corrupt"

@@ -16,8 +16,8 @@ public record ServerSettings(
                 @Setting(
                         syntax = Syntax.LISTEN,
                         help =
-                                "HTTP address. `:PORT` means all interfaces. The cluster port uses"
-                                        + " the same host.")
+                                "HTTP address. `:PORT` means all interfaces, and `PORT` means"
+                                    + " `localhost`. The cluster port uses the same host.")
                 @DefaultValue(LISTEN)
                 HostPort listen,
         @Env("LYNSE_DATA_DIR")

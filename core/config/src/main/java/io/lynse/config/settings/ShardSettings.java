@@ -1,6 +1,7 @@
 package io.lynse.config.settings;
 
 import io.lynse.config.definition.Definition;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Service;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
@@ -56,6 +57,7 @@ public record ShardSettings(
                 @DefaultValue("true")
                 boolean warmUp,
         @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         min = 0,
                         defaultText = "`4GB`",
                         help =
@@ -71,6 +73,7 @@ public record ShardSettings(
                                         + " `/checkpoint`.")
                 @Nullable Duration logPinAge,
         @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         min = 1,
                         defaultText = "`100`",
                         help =
@@ -95,6 +98,7 @@ public record ShardSettings(
                 Duration scrubInterval,
         // The minimum is two heartbeats.
         @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         min = 500,
                         max = 5_000,
                         help =
@@ -104,6 +108,7 @@ public record ShardSettings(
                 @DefaultValue("1s")
                 Duration replicationTimeout,
         @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         min = 1_000,
                         help =
                                 "Interval at which the members of a shard group compare row"
@@ -111,6 +116,7 @@ public record ShardSettings(
                 @DefaultValue("30s")
                 Duration checksumInterval,
         @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         min = 0,
                         help =
                                 "Maximum time for which a node delays its shutdown while the"
@@ -123,6 +129,7 @@ public record ShardSettings(
                 @DefaultValue("0s")
                 Duration stopWait,
         @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         help =
                                 "The DNS name in this node's cluster address. If it is set, the"
                                     + " node rejects internal calls that were sent to another DNS"

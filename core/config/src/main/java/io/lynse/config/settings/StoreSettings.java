@@ -1,6 +1,7 @@
 package io.lynse.config.settings;
 
 import io.lynse.config.definition.Env;
+import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 import io.lynse.config.definition.Syntax;
@@ -31,11 +32,16 @@ public record StoreSettings(
                 @DefaultValue("")
                 String bucket,
         @Env("LYNSE_STORAGE_S3_REGION")
-                @Setting(section = "storage", label = "REGION", help = "Region of the bucket.")
+                @Setting(
+                        needs = "--storage-s3-bucket",
+                        section = "storage",
+                        label = "REGION",
+                        help = "Region of the bucket.")
                 @DefaultValue("us-east-1")
                 String region,
         @Env("LYNSE_STORAGE_S3_PREFIX")
                 @Setting(
+                        needs = "--storage-s3-bucket",
                         section = "storage",
                         label = "PATH",
                         help = "Path in the bucket below which Lynse stores all objects.")
@@ -43,6 +49,7 @@ public record StoreSettings(
                 String prefix,
         @Env("LYNSE_STORAGE_S3_ENDPOINT")
                 @Setting(
+                        needs = "--storage-s3-bucket",
                         section = "storage",
                         syntax = Syntax.URL,
                         defaultText = "AWS",
@@ -51,6 +58,7 @@ public record StoreSettings(
                 String endpoint,
         @Env("LYNSE_STORAGE_S3_FORCE_PATH_STYLE")
                 @Setting(
+                        needs = "--storage-s3-bucket",
                         section = "storage",
                         syntax = Syntax.OPTIONAL_BOOLEAN,
                         help =
@@ -76,12 +84,14 @@ public record StoreSettings(
                 String directory,
         @Env("LYNSE_STORAGE_UPLOAD_INTERVAL")
                 @Setting(
+                        needs = {"--storage-s3-bucket", "--storage-object-store-dir"},
                         section = "storage",
                         help = "Longest time from a write to the start of its upload.")
                 @DefaultValue("60s")
                 Duration uploadInterval,
         @Env("LYNSE_STORAGE_GC_GRACE_PERIOD")
                 @Setting(
+                        needs = {"--storage-s3-bucket", "--storage-object-store-dir"},
                         section = "storage",
                         help =
                                 "How long garbage collection keeps an object that is no longer"
@@ -90,6 +100,8 @@ public record StoreSettings(
                 Duration gracePeriod,
         @Env("LYNSE_STORAGE_SEGMENT_CACHE_SIZE")
                 @Setting(
+                        needs = {"--storage-s3-bucket", "--storage-object-store-dir"},
+                        ignoredIn = Layout.COORDINATOR,
                         section = "storage",
                         help = "Size of the disk cache for log blocks in the store, per process.")
                 @DefaultValue("10GB")

@@ -48,12 +48,14 @@ public record SyslogSettings(
                 @Nullable String tlsListen,
         @Env("LYNSE_SYSLOG_TLS")
                 @Setting(
+                        needs = "--syslog-tcp",
                         section = "syslog",
                         help = "Require TLS on the port of `--syslog-tcp` too.")
                 @DefaultValue("false")
                 boolean tls,
         @Env("LYNSE_SYSLOG_INDEX")
                 @Setting(
+                        needs = {"--syslog-udp", "--syslog-tcp", "--syslog-tls-listen"},
                         section = "syslog",
                         label = "NAME",
                         help = "The stream that stores syslog messages.")
@@ -61,6 +63,7 @@ public record SyslogSettings(
                 String index,
         @Env("LYNSE_SYSLOG_DEFAULT_TIMEZONE")
                 @Setting(
+                        needs = {"--syslog-udp", "--syslog-tcp", "--syslog-tls-listen"},
                         section = "syslog",
                         label = "ZONE",
                         help =
@@ -70,6 +73,7 @@ public record SyslogSettings(
                 String defaultTimezone,
         @Env("LYNSE_SYSLOG_MAX_MESSAGE_SIZE")
                 @Setting(
+                        needs = {"--syslog-udp", "--syslog-tcp", "--syslog-tls-listen"},
                         section = "syslog",
                         min = 1 << 10,
                         max = 1 << 20,
@@ -78,6 +82,7 @@ public record SyslogSettings(
                 DataSize maxMessageSize,
         @Env("LYNSE_SYSLOG_MAX_CONNECTIONS")
                 @Setting(
+                        needs = {"--syslog-tcp", "--syslog-tls-listen"},
                         section = "syslog",
                         min = 1,
                         max = 100_000,
@@ -88,6 +93,7 @@ public record SyslogSettings(
                 int maxConnections,
         @Env("LYNSE_SYSLOG_MAX_MEMORY")
                 @Setting(
+                        needs = {"--syslog-udp", "--syslog-tcp", "--syslog-tls-listen"},
                         section = "syslog",
                         min = 6 << 20,
                         max = 4L << 30,
@@ -98,6 +104,7 @@ public record SyslogSettings(
                 DataSize maxMemory,
         @Env("LYNSE_SYSLOG_STOP_TIMEOUT")
                 @Setting(
+                        needs = {"--syslog-udp", "--syslog-tcp", "--syslog-tls-listen"},
                         section = "syslog",
                         min = 2000,
                         help =

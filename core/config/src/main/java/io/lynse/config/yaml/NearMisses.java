@@ -1,5 +1,8 @@
 package io.lynse.config.yaml;
 
+import io.lynse.config.definition.Definition;
+import io.lynse.config.definition.Service;
+import io.lynse.config.settings.AllSettings;
 import io.lynse.text.Spelling;
 
 import java.util.List;
@@ -11,7 +14,11 @@ import java.util.stream.Stream;
 /** Decides which setting an unknown key of the YAML file was meant to be. */
 final class NearMisses {
 
-    private static final List<String> KEYS = ConfigKey.ALL.stream().map(ConfigKey::path).toList();
+    private static final List<String> KEYS =
+            ConfigKey.ALL.stream()
+                    .filter(ConfigKey::rejectsNearMisses)
+                    .map(ConfigKey::path)
+                    .toList();
 
     private static final List<String> SECTIONS =
             KEYS.stream()
@@ -80,6 +87,26 @@ final class NearMisses {
                                 path.matches("(auth|tls)\\..*")
                                         ? synonym(path.replaceFirst("\\..*", ""))
                                         : Optional.empty());
+    }
+
+    /** Returns the advice for an ignored key, to append to its warning, or an empty string. */
+    static String hint(String path) {
+        for (Definition setting : AllSettings.DEFINITIONS) {
+            if (setting.yamlKey() != null || setting.allVariables().isEmpty()) continue;
+            String variable = setting.allVariables().getFirst();
+            if (setting.flags().contains(Definition.flagOf(path))
+                    || ConfigKey.variables(path).contains(variable)) {
+                return setting.appliesTo(Service.NODE)
+                        ? "; set the variable " + variable
+                        : "; it applies only to lynse serve";
+            }
+        }
+        return Spelling.suggestion(
+                lastName(path),
+                ConfigKey.ALL.stream()
+                        .filter(key -> !key.rejectsNearMisses())
+                        .map(ConfigKey::path)
+                        .toList());
     }
 
     /** Describes a key or section and its place, such as {@code 'seeds' under 'cluster'}. */

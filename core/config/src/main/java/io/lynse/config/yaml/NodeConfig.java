@@ -57,7 +57,7 @@ public record NodeConfig(
             @Nullable Path file, List<String> args, Map<String, String> environment, Path home) {
         if (file == null) return parse("configuration", "", args, environment, home);
         try {
-            return parse(file.toString(), TextFile.read(file), args, environment, home);
+            return parse(file.toString(), YamlFile.readText(file), args, environment, home);
         } catch (TextFile.UnreadableException unreadable) {
             throw new SettingsException("config file " + unreadable.getMessage());
         }
@@ -72,7 +72,7 @@ public record NodeConfig(
         YamlFile file = YamlFile.parse(name, yaml);
         var warnings = new ArrayList<>(file.warnings());
         warnings.addAll(checkVariableNames(file, args, environment));
-        Map<Definition, String> values = validatedValues(file, environment);
+        Map<Definition, String> values = validatedValues(file, environment, warnings);
 
         var flags = new HashMap<String, String>();
         values.forEach(
@@ -116,7 +116,8 @@ public record NodeConfig(
             Entry entry = file.entries().get(key.path());
             if (entry != null) values.add(entry.text());
             String flag = Definition.flagOf(key.path());
-            if ((entry != null && !entry.text().isEmpty())
+            if (!key.rejectsNearMisses()
+                    || (entry != null && !entry.text().isEmpty())
                     || args.stream()
                             .anyMatch(arg -> arg.equals(flag) || arg.startsWith(flag + "="))) {
                 supplied.addAll(ConfigKey.variables(key.path()));
@@ -184,7 +185,7 @@ public record NodeConfig(
     }
 
     private static Map<Definition, String> validatedValues(
-            YamlFile file, Map<String, String> environment) {
+            YamlFile file, Map<String, String> environment, List<String> warnings) {
         var values = new HashMap<Definition, String>();
         for (ConfigKey key : ConfigKey.ALL) {
             Entry entry =
@@ -204,8 +205,10 @@ public record NodeConfig(
             try {
                 key.setting().checkYaml(entry.text());
             } catch (IllegalArgumentException invalid) {
-                throw new SettingsException(
-                        entry.origin() + ": " + key.path() + ": " + invalid.getMessage());
+                String problem = entry.origin() + ": " + key.path() + ": " + invalid.getMessage();
+                if (!key.setting().setting().lenient()) throw new SettingsException(problem);
+                warnings.add(problem + "; the setting is ignored");
+                continue;
             }
             values.put(key.setting(), entry.text());
         }

@@ -1,12 +1,15 @@
 package io.lynse.config.yaml;
 
 import io.lynse.config.SettingsException;
+import io.lynse.text.TextFile;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -15,6 +18,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -57,6 +62,28 @@ final class YamlFile {
 
     private YamlFile(String name) {
         this.name = name;
+    }
+
+    /**
+     * Returns the text of a file. Only its comments may be in another encoding, such as Latin-1.
+     */
+    static String readText(Path file) throws TextFile.UnreadableException {
+        try {
+            return TextFile.read(file);
+        } catch (TextFile.UnreadableException unreadable) {
+            // A pipe cannot be read twice.
+            if (!Files.isRegularFile(file)) throw unreadable;
+            String text = TextFile.readLeniently(file);
+            try {
+                for (Event event : new Yaml().parse(new StringReader(text))) {
+                    if (event instanceof ScalarEvent scalar && scalar.getValue().contains("\uFFFD"))
+                        throw unreadable;
+                }
+            } catch (YAMLException malformed) {
+                throw unreadable;
+            }
+            return text;
+        }
     }
 
     /**
@@ -167,7 +194,12 @@ final class YamlFile {
                     value.getTag().equals(Tag.NULL)
                             ? "without a value"
                             : "'" + printable(path) + "'";
-            warnings.add(origin(keyNode) + ": unknown key " + subject + " is ignored");
+            warnings.add(
+                    origin(keyNode)
+                            + ": unknown key "
+                            + subject
+                            + " is ignored"
+                            + NearMisses.hint(printable(path)));
             return;
         }
         usedKeys.add(keyNode);

@@ -88,7 +88,7 @@ class NodeConfigTest {
                             "cluster: {zone: a, zone: b}",
                             "duplicate key 'cluster.zone'",
                             "remove"),
-                    arguments("listen: 3100", "listen", "HOST:PORT"),
+                    arguments("listen: localhost", "listen", "HOST:PORT"),
                     arguments("listen: [a, b]", "listen", "single value"),
                     arguments("cluster: true", "cluster", "key: value"),
                     arguments("[server]\nport = 1", "line 2", "invalid YAML"),
