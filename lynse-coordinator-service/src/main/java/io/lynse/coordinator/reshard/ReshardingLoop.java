@@ -135,6 +135,7 @@ public final class ReshardingLoop implements AutoCloseable {
         private final CollectionId origin;
         private final CollectionId target;
         private volatile Progress progress = new Progress(Stage.STARTING, 0, 0);
+        private volatile Progress shown = progress;
         private volatile String lastError = "";
         private volatile int failures;
         private volatile boolean graceEnded;
@@ -152,7 +153,7 @@ public final class ReshardingLoop implements AutoCloseable {
         }
 
         Status status() {
-            return new Status(progress, lastError, failures);
+            return new Status(shown, lastError, failures);
         }
 
         private Optional<CollectionImage> collection() {
@@ -244,6 +245,7 @@ public final class ReshardingLoop implements AutoCloseable {
         private void observe(CollectionImage collection, Progress next) {
             Stage previous = progress.stage();
             progress = next;
+            shown = next.following(shown);
             if (next.stage() == previous || next.stage() == Stage.STARTING) return;
             boolean switched =
                     next.stage() == Stage.UPLOADING || next.stage() == Stage.GRACE_PERIOD;

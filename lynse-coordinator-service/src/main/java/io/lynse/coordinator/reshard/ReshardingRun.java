@@ -58,7 +58,16 @@ public final class ReshardingRun {
      * @param rowsCompared the rows of the source that the target is known to have received
      * @param backlog the changed keys in the last round of the catch-up
      */
-    public record Progress(Stage stage, long rowsCompared, long backlog) {}
+    public record Progress(Stage stage, long rowsCompared, long backlog) {
+        /** Returns the progress to show. A retry resumes the copy, and keeps the copied rows. */
+        Progress following(Progress shown) {
+            boolean resumes = stage == Stage.STARTING && shown.stage != Stage.STARTING;
+            return new Progress(
+                    resumes ? Stage.COPYING : stage,
+                    Math.max(rowsCompared, shown.rowsCompared),
+                    backlog);
+        }
+    }
 
     /** The outcome of copying the latest changes. */
     private record Round(boolean restarted, boolean more) {}

@@ -83,6 +83,16 @@ class ReshardingOverviewTest {
     }
 
     @Test
+    void aRetryDoesNotReverseTheProgress() {
+        var starting = new Progress(Stage.STARTING, 0, 0);
+        var copying = new Progress(Stage.COPYING, 7, 0);
+
+        assertThat(starting.following(starting)).isEqualTo(starting);
+        assertThat(starting.following(copying)).isEqualTo(copying);
+        assertThat(new Progress(Stage.COPYING, 2, 0).following(copying)).isEqualTo(copying);
+    }
+
+    @Test
     void onlyRepeatedFailuresAreAProblem() {
         assertThat(problems(COPYING, "disk full", 2)).isEmpty();
         assertThat(problems(COPYING, "", 3)).isEmpty();
