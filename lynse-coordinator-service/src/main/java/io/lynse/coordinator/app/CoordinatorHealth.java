@@ -8,6 +8,7 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
@@ -33,6 +34,7 @@ class CoordinatorHealth {
             CoordinatorSettings settings,
             MetadataAuthority authority,
             ClusterHealth health,
+            OwnerSupervisor owners,
             ClusterStatusController status,
             RestoreService restores,
             LogSettingsService logSettings,
@@ -43,7 +45,7 @@ class CoordinatorHealth {
             ObjectProvider<HostMonitor> hosts) {
         HostMonitor monitor = hosts.getIfAvailable();
         String name = monitor == null ? "this coordinator" : settings.coordinatorId();
-        var observer = new ClusterObserver(name, authority, health, monitor);
+        var observer = new ClusterObserver(name, authority, health, owners::machines, monitor);
         return new HealthController(
                 () -> {
                     var reported = new ArrayList<>(status.metadataProblems());

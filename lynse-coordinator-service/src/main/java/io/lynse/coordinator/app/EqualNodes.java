@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.config.settings.HealthSettings;
+import io.lynse.config.settings.PlacementSettings;
 import io.lynse.coordinator.admin.MinActiveMembersService;
 import io.lynse.coordinator.admin.SwitchoverService;
 import io.lynse.coordinator.config.CoordinatorSettings;
@@ -20,6 +21,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -31,6 +33,7 @@ import java.util.function.Predicate;
  * equal nodes. The coordinator's id must be the name of its host.
  */
 @Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(PlacementSettings.class)
 public class EqualNodes {
 
     @Bean(initMethod = "start")
@@ -38,8 +41,9 @@ public class EqualNodes {
             MetadataAuthority authority,
             ShardClients shards,
             ClusterHealth health,
-            CoordinatorSettings settings) {
-        return new HostMonitor(authority, shards, health, settings.coordinatorId());
+            CoordinatorSettings settings,
+            PlacementSettings placement) {
+        return new HostMonitor(authority, shards, health, settings.coordinatorId(), placement);
     }
 
     @Bean

@@ -55,8 +55,9 @@ final class HostStatusJson {
         data.put(
                 "status", ClusterCondition.of(view, hasQuorum, this::hasWorkingPrimary).toString());
         data.put("node_count", view.hosts().size());
+        data.put("replication_factor", view.topology().replicationFactor());
         data.put("nodes", view.hosts().stream().map(host -> node(view, host, leader)).toList());
-        data.put("moves", view.fills().stream().map(this::move).toList());
+        data.put("moves", view.fills().stream().map(fill -> move(view, fill)).toList());
         return data;
     }
 
@@ -77,6 +78,9 @@ final class HostStatusJson {
         node.put("replicas", members.size() - primaries);
         node.put("address", HostedUri.parse(host.uri()).orElseThrow().address());
         node.put("zone", host.zone());
+        node.put("machine", status.map(HostStatus::machine).orElse(""));
+        monitor.timeUntilReplacement(view, host)
+                .ifPresent(left -> node.put("replacement_in_seconds", left.toSeconds()));
         node.put("cpu_load", status.map(HostStatus::cpuLoad).orElse(0.0));
         node.put("heap_used_bytes", status.map(HostStatus::heapUsedBytes).orElse(0L));
         node.put("disk_free_bytes", status.map(HostStatus::diskFreeBytes).orElse(0L));
@@ -93,14 +97,21 @@ final class HostStatusJson {
     }
 
     /** The byte counts are 0 unless the member is receiving a snapshot. */
-    private Map<String, Object> move(PlacedMember member) {
+    private Map<String, Object> move(PlacementView view, PlacedMember member) {
         Optional<RebuildProgress> progress =
                 health.node(member.uri()).map(NodeStatus::report).map(NodeReport::rebuild);
         var move = new LinkedHashMap<String, Object>();
         move.put("group", member.group().value());
         move.put("to", member.host().name());
+        move.put("kind", kind(view, member));
         move.put("bytes_done", progress.map(RebuildProgress::bytesDone).orElse(0L));
         move.put("bytes_total", progress.map(RebuildProgress::bytesTotal).orElse(0L));
         return move;
+    }
+
+    private static String kind(PlacementView view, PlacedMember fill) {
+        if (!view.isPlannedFill(fill)) return "catch_up";
+        int members = view.image().group(fill.group()).members().size();
+        return members > view.topology().replicationFactor() ? "move" : "add";
     }
 }

@@ -52,9 +52,11 @@ final class ClusterDiagnosis {
         problems.addAll(new MetadataFaults(seen, nodes, members).problems());
         problems.addAll(missingPrimaries(seen, nodes));
         missingMembers(seen).ifPresent(problems::add);
+        plannedCopies(seen).ifPresent(problems::add);
         failingUploads(seen).ifPresent(problems::add);
         missingObjects(seen).ifPresent(problems::add);
         storeSettings(seen).ifPresent(problems::add);
+        problems.addAll(new SharedMachines(seen).problems());
         return HealthReport.of(down, problems);
     }
 
@@ -144,7 +146,7 @@ final class ClusterDiagnosis {
                                                     .min()
                                                     .orElseThrow()));
         }
-        List<String> small = smallerThan(seen, SeenGroup::wantedMembers);
+        List<String> small = smallerThan(seen, SeenGroup::expectedMembers);
         if (small.isEmpty()) return Optional.empty();
         return Optional.of(
                 HealthProblem.of(
@@ -156,6 +158,31 @@ final class ClusterDiagnosis {
                                 + Phrases.shardGroups(small),
                         "Wait until the cluster has placed the replicas, which needs a metadata"
                                 + " quorum"));
+    }
+
+    private static Optional<HealthProblem> plannedCopies(ClusterObservation seen) {
+        List<String> groups =
+                seen.groups().stream()
+                        .filter(group -> hasPlannedCopy(seen, group))
+                        .map(SeenGroup::id)
+                        .toList();
+        if (groups.isEmpty()) return Optional.empty();
+        return Optional.of(
+                HealthProblem.of(
+                        HealthCode.REPLICA_COPYING,
+                        Level.INFO,
+                        Phrases.list(groups),
+                        groups,
+                        "The cluster is adding replicas to " + Phrases.shardGroups(groups),
+                        "No action is needed for these copies"));
+    }
+
+    private static boolean hasPlannedCopy(ClusterObservation seen, SeenGroup group) {
+        int size = group.members().size();
+        return (size >= group.expectedMembers() && size < group.wantedMembers())
+                || group.members().stream()
+                        .map(SeenMember::uri)
+                        .anyMatch(seen.plannedFills()::contains);
     }
 
     private static List<String> smallerThan(

@@ -11,8 +11,10 @@ import io.lynse.model.cluster.UploadReport;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The input of {@link ClusterDiagnosis}. A node is identified by its name in a cluster of equal
@@ -24,6 +26,8 @@ import java.util.Map;
  *     lists them
  * @param imageUploads this coordinator's uploads, or null if it has no object store
  * @param restoreProgress the progress of the running restore of the cluster, or null
+ * @param machines the machine of each node
+ * @param plannedFills the URIs of the members that a move or a higher replication factor adds
  */
 record ClusterObservation(
         String observer,
@@ -33,14 +37,29 @@ record ClusterObservation(
         List<SeenOwner> owners,
         List<Problem> reported,
         @Nullable UploadReport imageUploads,
-        @Nullable String restoreProgress) {
+        @Nullable String restoreProgress,
+        Map<String, SeenMachine> machines,
+        Set<String> plannedFills) {
+
+    /**
+     * The machine of a node, and what the node can take over.
+     *
+     * @param name the machine's name, or empty if it is unknown
+     */
+    record SeenMachine(String name, boolean canVote, boolean canStore) {}
 
     /**
      * An equal node.
      *
      * @param failure why the latest poll failed, or empty if it succeeded
+     * @param replacementIn the time until its members are replaced, or null if none waits for that
      */
-    record SeenHost(String name, HostLiveness liveness, String failure, ReasonCode failureCode) {}
+    record SeenHost(
+            String name,
+            HostLiveness liveness,
+            String failure,
+            ReasonCode failureCode,
+            @Nullable Duration replacementIn) {}
 
     /**
      * A shard group.
@@ -48,6 +67,7 @@ record ClusterObservation(
      * @param primaryProblem why the group has no working primary, or null if it has one
      * @param members the members, starting with the primary
      * @param wantedMembers the number of members that the available nodes allow
+     * @param expectedMembers the same, without the members that a higher replication factor adds
      * @param divergedUris the members whose rows differ from the primary's, without a majority
      */
     record SeenGroup(
@@ -55,6 +75,7 @@ record ClusterObservation(
             @Nullable Problem primaryProblem,
             List<SeenMember> members,
             int wantedMembers,
+            int expectedMembers,
             List<String> divergedUris) {
 
         SeenMember primary() {

@@ -3,6 +3,7 @@ package io.lynse.coordinator.diagnosis;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMachine;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenOwner;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenReport;
@@ -26,14 +27,18 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.ProductVersion;
+import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.RaftRole;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** Collects a coordinator's latest observations for {@link ClusterDiagnosis}. Contacts no peer. */
 public final class ClusterObserver {
@@ -43,22 +48,26 @@ public final class ClusterObserver {
     private final String name;
     private final MetadataAuthority authority;
     private final ClusterHealth health;
+    private final Supplier<Map<String, String>> machines;
     private final @Nullable HostMonitor monitor;
 
     /**
      * Creates the observer.
      *
      * @param name the name of this coordinator
+     * @param machines supplies the machine of each node, by URI
      * @param monitor null unless the cluster consists of equal nodes
      */
     public ClusterObserver(
             String name,
             MetadataAuthority authority,
             ClusterHealth health,
+            Supplier<Map<String, String>> machines,
             @Nullable HostMonitor monitor) {
         this.name = name;
         this.authority = authority;
         this.health = health;
+        this.machines = machines;
         this.monitor = monitor;
     }
 
@@ -76,11 +85,17 @@ public final class ClusterObserver {
         ClusterImage image = authority.image();
         var hosts = new ArrayList<SeenHost>();
         int wantedMembers = 1;
+        ToIntFunction<ShardGroupImage> expectedMembers = _ -> 1;
+        var plannedFills = new HashSet<String>();
         List<SpaceShortage> shortages = List.of();
         if (monitor != null) {
             PlacementView view = monitor.view();
             image = view.image();
             wantedMembers = view.achievableMembers();
+            expectedMembers = view::expectedMembers;
+            view.fills().stream()
+                    .filter(view::isPlannedFill)
+                    .forEach(fill -> plannedFills.add(fill.uri()));
             shortages = PlacementPolicy.shortages(view);
             for (HostImage host : view.hosts()) {
                 hosts.add(
@@ -88,13 +103,14 @@ public final class ClusterObserver {
                                 host.name(),
                                 view.livenessOf(host),
                                 monitor.failure(host),
-                                monitor.failureCode(host)));
+                                monitor.failureCode(host),
+                                monitor.timeUntilReplacement(view, host).orElse(null)));
             }
         }
         Topology topology = image.topology();
         var groups = new ArrayList<SeenGroup>();
         for (ShardGroupImage group : image.groups().values())
-            groups.add(group(group, wantedMembers, topology));
+            groups.add(group(group, wantedMembers, expectedMembers.applyAsInt(group), topology));
         HealthReport report =
                 ClusterDiagnosis.of(
                         new ClusterObservation(
@@ -107,7 +123,9 @@ public final class ClusterObserver {
                                         .toList(),
                                 reported,
                                 health.imageUploads().orElse(null),
-                                restoreProgress));
+                                restoreProgress,
+                                machines(topology, hosts),
+                                plannedFills));
         report = SpaceShortages.addTo(report, shortages);
         var problems = new ArrayList<>(report.problems());
         MixedVersions.of(versions(groups, coordinatorVersions)).ifPresent(problems::add);
@@ -130,13 +148,43 @@ public final class ClusterObserver {
         return versions;
     }
 
-    private SeenGroup group(ShardGroupImage group, int wantedMembers, @Nullable Topology topology) {
+    private Map<String, SeenMachine> machines(@Nullable Topology topology, List<SeenHost> hosts) {
+        Map<String, String> byUri = machines.get();
+        var byNode = new HashMap<String, SeenMachine>();
+        if (topology == null) {
+            byUri.forEach((uri, machine) -> byNode.put(uri, new SeenMachine(machine, true, true)));
+            return byNode;
+        }
+        for (HostImage host : topology.hosts().values()) {
+            boolean usable =
+                    !host.draining()
+                            && hosts.stream()
+                                    .noneMatch(
+                                            seen ->
+                                                    seen.name().equals(host.name())
+                                                            && seen.liveness().isDown());
+            byNode.put(
+                    host.name(),
+                    new SeenMachine(
+                            byUri.getOrDefault(host.uri(), ""),
+                            usable && host.has(HostRole.META),
+                            usable && host.has(HostRole.INGEST)));
+        }
+        return byNode;
+    }
+
+    private SeenGroup group(
+            ShardGroupImage group,
+            int wantedMembers,
+            int expectedMembers,
+            @Nullable Topology topology) {
         GroupStatus status = health.group(group.id()).orElse(null);
         return new SeenGroup(
                 group.id().value(),
                 status == null ? NOT_PROBED : status.problem(),
                 group.members().stream().map(member -> member(group, member, topology)).toList(),
                 wantedMembers,
+                expectedMembers,
                 health.checksumStatus(group)
                         .map(ChecksumStatus::differingMembers)
                         .orElse(List.of()));

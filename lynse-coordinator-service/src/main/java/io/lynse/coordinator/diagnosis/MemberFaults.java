@@ -7,6 +7,7 @@ import io.lynse.backend.health.StorageProblems;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
 import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.cluster.DataIntegrity;
 
@@ -33,6 +34,7 @@ final class MemberFaults {
         CUT_OFF,
         UNREACHABLE,
         REBUILD_STALLED,
+        REBUILDING,
         CATCHING_UP,
         HTTP_FALLBACK
     }
@@ -67,6 +69,8 @@ final class MemberFaults {
         if (report.integrity() == DataIntegrity.UNCERTAIN) return Optional.of(Kind.FSYNC_FAILED);
         if (report.integrity() != DataIntegrity.INTACT) return Optional.of(Kind.CORRUPT);
         if (group.divergedUris().contains(member.uri())) return Optional.of(Kind.DIVERGED);
+        boolean planned = seen.plannedFills().contains(member.uri());
+        if (planned && member.state() == NodeState.NOT_JOINED) return Optional.empty();
         if (member.isUnavailable()) return Optional.of(Kind.UNRESPONSIVE);
         if (member.isHealthy() && blockedCaller(group, member).isPresent()) {
             return Optional.of(stale ? Kind.CUT_OFF : Kind.UNREACHABLE);
@@ -75,8 +79,11 @@ final class MemberFaults {
         if (group.primaryProblem() == null) {
             if (report.rebuild() != null && !report.rebuild().problem().isEmpty())
                 return Optional.of(Kind.REBUILD_STALLED);
-            if (stale || (member.inSync() && report.unverified()))
-                return Optional.of(Kind.CATCHING_UP);
+            if ((stale && !planned) || (member.inSync() && report.unverified()))
+                return Optional.of(
+                        report.rebuild() != null && seen.hasQuorum()
+                                ? Kind.REBUILDING
+                                : Kind.CATCHING_UP);
         }
         return report.fallbackReason().isEmpty()
                 ? Optional.empty()
@@ -191,6 +198,14 @@ final class MemberFaults {
                                     + " and its connection to "
                                     + group.primary().node()
                                     + ". The transfer resumes automatically");
+            case REBUILDING ->
+                    HealthProblem.of(
+                            ProblemCode.REPLICA_OUT_OF_SYNC,
+                            severity,
+                            node,
+                            groups,
+                            stale + ". " + progress(member),
+                            "Wait until the replica has caught up");
             case CATCHING_UP ->
                     seen.hasQuorum()
                             ? HealthProblem.of(

@@ -12,6 +12,7 @@ import io.lynse.error.ReasonCode;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -161,8 +162,22 @@ final class NodeFaults {
                         "Start "
                                 + node
                                 + ", or restore the network connection to it."
+                                + replacementNotice(node)
                                 + ifLost.action())
                 .withCommand(ifLost.command());
+    }
+
+    private String replacementNotice(String node) {
+        Duration left =
+                seen.hosts().stream()
+                        .filter(host -> host.name().equals(node))
+                        .findFirst()
+                        .map(SeenHost::replacementIn)
+                        .orElse(null);
+        if (left == null || !seen.hasQuorum()) return "";
+        long seconds = left.toSeconds();
+        return " The replacement of its replicas starts in %s, or when you drain the node."
+                .formatted(seconds < 120 ? seconds + " s" : Math.ceilDiv(seconds, 60) + " min");
     }
 
     /** Without a quorum no operator command succeeds, so none is suggested. */

@@ -26,7 +26,9 @@ final class SpaceShortages {
         var problems = new ArrayList<>(report.problems());
         problems.removeIf(
                 problem ->
-                        problem.code().equals(HealthCode.REPLICA_MISSING.toString())
+                        (problem.code().equals(HealthCode.REPLICA_MISSING.toString())
+                                        || problem.code()
+                                                .equals(HealthCode.REPLICA_COPYING.toString()))
                                 && groups.containsAll(problem.groups()));
         problems.add(
                 HealthProblem.of(

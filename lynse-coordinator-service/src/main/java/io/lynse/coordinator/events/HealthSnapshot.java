@@ -73,7 +73,7 @@ record HealthSnapshot(
     private static NodeCondition hostCondition(HostLiveness liveness) {
         return switch (liveness) {
             case UP -> NodeCondition.UP;
-            case DOWN, OUT -> NodeCondition.DOWN;
+            case DOWN, ABSENT, OUT -> NodeCondition.DOWN;
             case JOINING, STOPPING -> NodeCondition.UNCERTAIN;
         };
     }

@@ -60,6 +60,7 @@ public final class OwnerSupervisor implements AutoCloseable {
 
     private volatile @Nullable CommittedOwners lastCommitted;
     private volatile OwnersStatus status = OwnersStatus.UNKNOWN;
+    private volatile Map<String, String> machines = Map.of();
     // The last logged status; guarded by changeLock.
     private OwnersStatus loggedStatus = OwnersStatus.UNKNOWN;
     // The time of each unresponsive owner's first failed poll; guarded by changeLock.
@@ -92,6 +93,13 @@ public final class OwnerSupervisor implements AutoCloseable {
 
     public void start() {
         task.start();
+    }
+
+    /**
+     * Returns the machine that each node has last reported, by URI. An unknown machine is empty.
+     */
+    public Map<String, String> machines() {
+        return machines;
     }
 
     public OwnersStatus status() {
@@ -252,6 +260,7 @@ public final class OwnerSupervisor implements AutoCloseable {
 
     private PollResult diagnose(
             ClusterImage cluster, Set<NodeAddress> nodes, Map<String, OwnerState> states) {
+        recordMachines(nodes, states);
         CommittedOwners current =
                 CommittedOwners.newest(cluster.clusterId(), states.values()).orElse(lastCommitted);
         if (current == null) {
@@ -290,6 +299,17 @@ public final class OwnerSupervisor implements AutoCloseable {
                                         .orElse(null));
         logChanges(status);
         return new PollResult(current, states, finding);
+    }
+
+    private void recordMachines(Set<NodeAddress> nodes, Map<String, OwnerState> states) {
+        var next = new HashMap<String, String>();
+        for (NodeAddress node : nodes) {
+            OwnerState state = states.get(node.grpcAddress());
+            next.put(
+                    node.uri(),
+                    state == null ? machines.getOrDefault(node.uri(), "") : state.machine());
+        }
+        machines = Map.copyOf(next);
     }
 
     /** Records which owners failed this poll, and returns how long each has been unresponsive. */

@@ -27,6 +27,7 @@ import java.util.Map;
  *   <li>The group grows to three voters from three META hosts on, and to five from five on.
  *   <li>A larger group shrinks to three voters if a voter's host is leaving and has no replacement.
  *       Two voters shrink to one.
+ *   <li>While all voters are healthy, a vote moves to a machine with fewer voters.
  * </ol>
  *
  * <p>Any other voter without a replacement stays, because removing it would not let the group
@@ -77,11 +78,40 @@ final class VoterPolicy {
         if (repair.change() != null || !OwnerRepairPolicy.hasHealthyMajority(current, states)) {
             return repair;
         }
-        return new Diagnosis(
-                repair.problems(),
+        OwnerChange change =
                 spares.isEmpty()
                         ? shrink(current, states, eligible)
-                        : replaceOrGrow(current, states, staying, spares));
+                        : replaceOrGrow(current, states, staying, spares);
+        return new Diagnosis(
+                repair.problems(),
+                change != null ? change : spreadOverMachines(current, states, eligible));
+    }
+
+    /** Each change reduces the pairs of voters that share a machine, so the changes end. */
+    private static @Nullable OwnerChange spreadOverMachines(
+            CommittedOwners current, Map<String, OwnerState> states, List<HostImage> eligible) {
+        List<HostImage> voters = healthyVoters(current, states, eligible);
+        if (voters.size() < current.owners().size()
+                || states.values().stream().anyMatch(state -> state.machine().isEmpty()))
+            return null;
+        for (HostImage voter : voters.reversed()) {
+            List<HostImage> others = voters.stream().filter(host -> !host.equals(voter)).toList();
+            long sharing = countOnMachine(others, voter, states);
+            if (sharing == 0) continue;
+            List<HostImage> better =
+                    eligible.stream()
+                            .filter(host -> canBecomeVoter(host, current, states))
+                            .filter(host -> countOnMachine(others, host, states) < sharing)
+                            .filter(
+                                    host ->
+                                            countInZone(others, host.zone())
+                                                    <= countInZone(others, voter.zone()))
+                            .toList();
+            if (better.isEmpty()) continue;
+            Owner spare = bySpread(better, others, states).getFirst();
+            return OwnerChange.swap(current, voterAt(voter), spare, mustJoin(spare, states));
+        }
+        return null;
     }
 
     /** Keeps three healthy voters, or one of two, in as many zones as possible. */
@@ -93,17 +123,10 @@ final class VoterPolicy {
         // Two voters remain if the replacement of a single voter was interrupted.
         int target = current.owners().size() == 2 ? 1 : SHRUNK_VOTERS;
         if (allStay || current.owners().size() <= target) return null;
-        List<HostImage> healthy =
-                eligible.stream()
-                        .filter(
-                                host ->
-                                        current.owners().contains(voterAt(host))
-                                                && OwnerCondition.of(voterAt(host), current, states)
-                                                        instanceof OwnerCondition.Healthy)
-                        .toList();
+        List<HostImage> healthy = healthyVoters(current, states, eligible);
         if (healthy.size() < target) return null;
         return OwnerChange.of(
-                current, byZoneSpread(healthy, List.of()).subList(0, target), List.of());
+                current, bySpread(healthy, List.of(), states).subList(0, target), List.of());
     }
 
     private static @Nullable OwnerChange replaceOrGrow(
@@ -139,18 +162,20 @@ final class VoterPolicy {
             Map<String, OwnerState> states,
             List<HostImage> eligible,
             List<Owner> staying) {
-        return byZoneSpread(
+        return bySpread(
                 eligible.stream().filter(host -> canBecomeVoter(host, current, states)).toList(),
                 eligible.stream()
                         .filter(host -> staying.stream().anyMatch(voter -> isAt(host, voter)))
-                        .toList());
+                        .toList(),
+                states);
     }
 
     /**
      * Orders hosts so that each is from the zone with the fewest voters so far. Ties are broken by
-     * name.
+     * the voters on the machine, and then by name.
      */
-    private static List<Owner> byZoneSpread(List<HostImage> hosts, List<HostImage> voters) {
+    private static List<Owner> bySpread(
+            List<HostImage> hosts, List<HostImage> voters, Map<String, OwnerState> states) {
         var remaining = new ArrayList<>(hosts);
         var selected = new ArrayList<>(voters);
         var ordered = new ArrayList<Owner>();
@@ -161,6 +186,8 @@ final class VoterPolicy {
                                     Comparator.comparingLong(
                                                     (HostImage host) ->
                                                             countInZone(selected, host.zone()))
+                                            .thenComparingLong(
+                                                    host -> countOnMachine(selected, host, states))
                                             .thenComparing(HostImage::name))
                             .orElseThrow();
             remaining.remove(best);
@@ -176,6 +203,30 @@ final class VoterPolicy {
 
     private static long countInZone(List<HostImage> hosts, String zone) {
         return hosts.stream().filter(host -> host.zone().equals(zone)).count();
+    }
+
+    private static long countOnMachine(
+            List<HostImage> hosts, HostImage host, Map<String, OwnerState> states) {
+        String machine = machineOf(host, states);
+        return machine.isEmpty()
+                ? 0
+                : hosts.stream().filter(other -> machineOf(other, states).equals(machine)).count();
+    }
+
+    private static String machineOf(HostImage host, Map<String, OwnerState> states) {
+        OwnerState state = states.get(address(host));
+        return state == null ? "" : state.machine();
+    }
+
+    private static List<HostImage> healthyVoters(
+            CommittedOwners current, Map<String, OwnerState> states, List<HostImage> eligible) {
+        return eligible.stream()
+                .filter(
+                        host ->
+                                current.owners().contains(voterAt(host))
+                                        && OwnerCondition.of(voterAt(host), current, states)
+                                                instanceof OwnerCondition.Healthy)
+                .toList();
     }
 
     private static boolean canBecomeVoter(

@@ -10,7 +10,10 @@ import java.util.function.Predicate;
 
 /** The overall status of a cluster of equal nodes, from best to worst. */
 public enum ClusterCondition {
-    /** Every shard group has all its members, and they respond and are in sync. */
+    /**
+     * Every shard group has all its members, and they respond and are in sync. Planned fills do not
+     * count.
+     */
     HEALTHY,
     /** Every shard group accepts writes, but a member is missing, down or not in sync. */
     DEGRADED,
@@ -37,8 +40,9 @@ public enum ClusterCondition {
                         .count();
         if (alive < view.image().durability().minActiveMembers()) return DOWN;
         boolean complete =
-                members.size() >= view.achievableMembers()
+                members.size() >= view.expectedMembers(group)
                         && members.stream()
+                                .filter(member -> !view.isPlannedFill(member))
                                 .allMatch(member -> member.inSync() && member.responsive());
         return complete ? HEALTHY : DEGRADED;
     }

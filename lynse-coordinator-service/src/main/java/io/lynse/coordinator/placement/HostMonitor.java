@@ -1,5 +1,6 @@
 package io.lynse.coordinator.placement;
 
+import io.lynse.config.settings.PlacementSettings;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.IdleDetector;
@@ -21,6 +22,7 @@ import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
@@ -67,10 +69,22 @@ public final class HostMonitor implements AutoCloseable {
             String failure,
             ReasonCode failureCode) {
 
-        HostContact failed(String reason, ReasonCode code) {
-            Duration silence = Duration.ofNanos(System.nanoTime() - contactNanos);
+        Duration silence() {
+            return Duration.ofNanos(System.nanoTime() - contactNanos);
+        }
+
+        Duration replacementWait(PlacementSettings settings) {
+            return settings.replacementWait(status != null && status.stopping());
+        }
+
+        HostContact failed(String reason, ReasonCode code, PlacementSettings settings) {
             return new HostContact(
-                    nodeId, contactNanos, liveness.after(silence), status, reason, code);
+                    nodeId,
+                    contactNanos,
+                    liveness.after(silence(), replacementWait(settings)),
+                    status,
+                    reason,
+                    code);
         }
     }
 
@@ -78,6 +92,7 @@ public final class HostMonitor implements AutoCloseable {
     private final ShardClients shards;
     private final ClusterHealth health;
     private final String ownName;
+    private final PlacementSettings settings;
     private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
     private final PeriodicTask task =
             PeriodicTask.atFixedRate("lynse-hosts", POLL_INTERVAL, this::pollAll);
@@ -88,11 +103,16 @@ public final class HostMonitor implements AutoCloseable {
     /** Only the polling thread writes this field. */
     private volatile MemberTimeouts timeouts = MemberTimeouts.NONE;
 
+    /** Only the polling thread writes this field. */
+    private volatile Map<ShardGroupId, Integer> reachedFactors = Map.of();
+
     public HostMonitor(
             MetadataAuthority authority,
             ShardClients shards,
             ClusterHealth health,
-            String ownName) {
+            String ownName,
+            PlacementSettings settings) {
+        this.settings = settings;
         this.ownName = ownName;
         this.authority = authority;
         this.shards = shards;
@@ -122,6 +142,7 @@ public final class HostMonitor implements AutoCloseable {
     private PlacementView view(ClusterImage image, Set<String> timedOut) {
         Topology topology = PlacementView.topologyOf(image);
         var liveness = new HashMap<String, HostLiveness>();
+        var machines = new HashMap<String, String>();
         var disks = new HashMap<String, HostDisk>();
         for (HostImage host : topology.hosts().values()) {
             contact(host).ifPresent(contact -> liveness.put(host.name(), contact.liveness()));
@@ -129,6 +150,9 @@ public final class HostMonitor implements AutoCloseable {
                     .map(HostContact::status)
                     .map(HostStatus::disk)
                     .ifPresent(disk -> disks.put(host.name(), disk));
+            contact(host)
+                    .map(HostContact::status)
+                    .ifPresent(status -> machines.put(host.name(), status.machine()));
         }
         var responsive = new HashSet<String>();
         for (ShardGroupImage group : image.groups().values()) {
@@ -143,7 +167,28 @@ public final class HostMonitor implements AutoCloseable {
                 if (hostResponds && !stuck && isIntact(group, member)) responsive.add(member.uri());
             }
         }
-        return new PlacementView(image, liveness, responsive, timedOut, disks);
+        return new PlacementView(
+                image, liveness, responsive, timedOut, disks, machines, reachedFactors);
+    }
+
+    /** Returns the time until a host's members are replaced, or empty if none waits for that. */
+    public Optional<Duration> timeUntilReplacement(PlacementView view, HostImage host) {
+        return contact(host)
+                .filter(_ -> view.delaysReplacement(host))
+                .map(contact -> contact.replacementWait(settings).minus(contact.silence()))
+                .filter(Duration::isPositive);
+    }
+
+    /**
+     * Returns how long a stopping host must respond, so that every monitor observes the clean stop.
+     * A cluster without a spare host replaces nothing, and needs no notice.
+     */
+    public Duration stopNotice() {
+        Topology topology = PlacementView.topologyOf(authority.image());
+        int factor = topology.replicationFactor();
+        return factor > 1 && topology.hosts().size() > factor
+                ? POLL_INTERVAL.plus(POLL_TIMEOUT.dividedBy(2))
+                : Duration.ZERO;
     }
 
     /** Returns a host's last response, or empty if the host is down or has not responded yet. */
@@ -195,7 +240,9 @@ public final class HostMonitor implements AutoCloseable {
         FanOut.callAll(hosts.values(), host -> update(host, image.clusterId(), voters));
         updateIdleDetector(image, hosts.values());
         if (idleDetector().isIdle(System.nanoTime()) && timeouts.sinceNanos().isEmpty()) return;
-        timeouts = timeouts.observe(stalledMembers(view(image)), System.nanoTime());
+        PlacementView view = view(image);
+        reachedFactors = view.nextReachedFactors();
+        timeouts = timeouts.observe(stalledMembers(view), System.nanoTime());
     }
 
     IdleDetector idleDetector() {
@@ -286,11 +333,13 @@ public final class HostMonitor implements AutoCloseable {
         try {
             status = requestStatus(shards.host(host.uri()), clusterId, voters);
         } catch (LynseException failure) {
-            return before.failed(failure.error().message(), failure.error().code());
+            return before.failed(failure.error().message(), failure.error().code(), settings);
         }
         if (!status.nodeId().equals(host.nodeId())) {
             return before.failed(
-                    "a node with another data directory responds at this address", ReasonCode.NONE);
+                    "a node with another data directory responds at this address",
+                    ReasonCode.NONE,
+                    settings);
         }
         return new HostContact(
                 host.nodeId(),
@@ -330,6 +379,9 @@ public final class HostMonitor implements AutoCloseable {
                             case UP -> "node is up";
                             case STOPPING -> "node is shutting down";
                             case DOWN -> "node is down";
+                            case ABSENT ->
+                                    "node is still down; its replicas are kept until the"
+                                        + " replacement wait ends";
                             case OUT -> "node is still down; its replicas can be reassigned";
                         });
     }

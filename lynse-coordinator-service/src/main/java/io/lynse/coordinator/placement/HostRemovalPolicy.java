@@ -144,6 +144,13 @@ public final class HostRemovalPolicy {
                 .flatMap(obstacle -> conflict(prefix + obstacle));
     }
 
+    /** Returns whether a host can be forgotten only after replacements that have yet to start. */
+    static boolean needsDrainToForget(PlacementView view, MetadataVoters voters, HostImage host) {
+        return view.delaysReplacement(host)
+                && view.membersOn(host).stream().noneMatch(PlacedMember::primary)
+                && checkDrain(view, voters, host).isEmpty();
+    }
+
     /**
      * Returns the names of the hosts that would have no seed in the cluster without this host.
      *

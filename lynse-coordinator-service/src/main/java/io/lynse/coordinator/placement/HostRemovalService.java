@@ -57,7 +57,8 @@ public final class HostRemovalService {
     }
 
     /**
-     * Removes a host that is down, and its members. After a failure, a retry removes the rest.
+     * Removes a host that is down, and its members. After a failure, a retry removes the rest. If
+     * the members still need replacements, the host is drained, which ends the replacement wait.
      *
      * @return the number of members that were removed
      * @throws LynseException InvalidArgument if no host has the name; Conflict if the host is not
@@ -70,6 +71,18 @@ public final class HostRemovalService {
             // Check before each removal, because the host may return or another host may fail.
             PlacementView view = monitor.view(image);
             HostImage host = requireHost(view, name);
+            if (HostRemovalPolicy.needsDrainToForget(view, voters(), host)) {
+                commands.propose(new Command.DrainHost(name, true), deadline);
+                throw new LynseException(
+                        new LynseError.Conflict(
+                                "cannot forget node "
+                                        + name
+                                        + " yet: its replicas need replacements, so a drain of the"
+                                        + " node has started. Wait until the replacements are in"
+                                        + " sync, and retry. To keep the node, run: lynse cluster"
+                                        + " drain --cancel "
+                                        + name));
+            }
             throwIfPresent(HostRemovalPolicy.checkForget(view, voters(), seedDependent, host));
             List<PlacedMember> members = view.membersOn(host);
             if (members.isEmpty()) {

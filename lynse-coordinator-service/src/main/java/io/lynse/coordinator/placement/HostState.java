@@ -14,7 +14,7 @@ public enum HostState {
 
     public static HostState of(HostImage host, HostLiveness liveness) {
         return switch (liveness) {
-            case DOWN, OUT -> DOWN;
+            case DOWN, ABSENT, OUT -> DOWN;
             case STOPPING -> DRAINING;
             case JOINING -> host.draining() ? DRAINING : JOINING;
             case UP -> host.draining() ? DRAINING : UP;

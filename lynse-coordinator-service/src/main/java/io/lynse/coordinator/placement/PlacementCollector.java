@@ -66,8 +66,9 @@ public final class PlacementCollector implements MultiCollector {
                 view.hosts().stream()
                         .filter(host -> host.roles().contains(HostRole.INGEST))
                         .count();
-        long expected = Math.min(view.topology().replicationFactor(), ingestNodes);
+
         for (ShardGroupImage group : view.image().groups().values()) {
+            long expected = Math.min(view.reachedFactor(group), ingestNodes);
             long present =
                     view.members(group).stream()
                             .filter(member -> member.inSync() && member.responsive())

@@ -32,10 +32,10 @@ import java.util.stream.Collectors;
  * free, the member is removed first, so that its own host can take the replacement. A failed member
  * is never removed while it is in the in-sync set.
  *
- * <p>A balancing move starts only if it spreads a group over more zones, or narrows a difference of
- * load between hosts, which {@link DiskUse} derives from member counts and sizes. A balanced
- * cluster therefore causes no action. No member is placed on a host that it would take below the
- * soft watermark. A group without a responsive primary is left to failover.
+ * <p>A balancing move starts only if it spreads a group over more zones or machines, or narrows a
+ * difference of load between hosts, which {@link DiskUse} derives from member counts and sizes. A
+ * balanced cluster therefore causes no action. No member is placed on a host that it would take
+ * below the soft watermark. A group without a responsive primary is left to failover.
  */
 public final class PlacementPolicy {
 
@@ -97,7 +97,7 @@ public final class PlacementPolicy {
         if (retainedCount(group) >= replicationFactor || !targets(group).isEmpty())
             return Optional.empty();
         long bytes = disks.bytesOf(group.id());
-        return freeHosts(group).stream()
+        return view.freeHosts(group).stream()
                 .map(
                         host ->
                                 new SpaceShortage(
@@ -140,18 +140,12 @@ public final class PlacementPolicy {
                         .sorted(Comparator.comparingInt(this::retainedCount))
                         .toList();
         for (ShardGroupImage group : incomplete) {
-            List<HostImage> targets = targets(group);
-            List<HostImage> inNewZone =
-                    targets.stream()
-                            .filter(host -> !projected.sharesZone(group.id(), host))
-                            .toList();
-            (inNewZone.isEmpty() ? targets : inNewZone)
-                    .stream()
-                            .filter(this::canStartFill)
-                            .min(
-                                    Comparator.comparing(this::hasFailedMember)
-                                            .thenComparingInt(projected::load))
-                            .ifPresent(host -> place(group, host));
+            projected.bestSpread(group.id(), targets(group)).stream()
+                    .filter(this::canStartFill)
+                    .min(
+                            Comparator.comparing(this::hasFailedMember)
+                                    .thenComparingInt(projected::load))
+                    .ifPresent(host -> place(group, host));
         }
     }
 
@@ -280,16 +274,8 @@ public final class PlacementPolicy {
 
     /** Returns the hosts that can take a new member of the group. */
     private List<HostImage> targets(ShardGroupImage group) {
-        return freeHosts(group).stream()
+        return view.freeHosts(group).stream()
                 .filter(host -> disks.fits(host, disks.bytesOf(group.id())))
-                .toList();
-    }
-
-    /** Returns the available hosts that have no member of the group. */
-    private List<HostImage> freeHosts(ShardGroupImage group) {
-        List<HostImage> occupied = view.members(group).stream().map(PlacedMember::host).toList();
-        return view.hosts().stream()
-                .filter(host -> view.isAvailable(host) && !occupied.contains(host))
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,35 +16,40 @@ import java.util.Objects;
  * The placement that results when all moves in progress have finished.
  *
  * <p>The metadata does not record why a member was added, so the moves are derived from the member
- * serials. Each group starts with its oldest members that are on eligible hosts and have not
- * failed, up to the replication factor. The remaining members are then added in the order of their
- * creation, and each displaces the worst-placed member of its group, which may be the new member
- * itself. A new move has the highest serial, so it does not change the outcome of the earlier
- * moves, and the next evaluation derives the move that was intended.
+ * serials. Each group starts with its oldest members that need no replacement, up to the
+ * replication factor. The remaining members are then added in the order of their creation, and each
+ * displaces the worst-placed member of its group, which may be the new member itself. A new move
+ * has the highest serial, so it does not change the outcome of the earlier moves, and the next
+ * evaluation derives the move that was intended.
  */
 final class ProjectedPlacement {
 
     /**
-     * The benefit of a move. Distinct zones take precedence over equal loads.
+     * The benefit of a move. Distinct zones take precedence over distinct machines, and both over
+     * equal loads.
      *
      * @param zones the change in the number of distinct zones in the group
+     * @param machines the reduction in the number of pairs of members that share a machine
      * @param load the amount by which the source's load exceeds the target's future load, less the
      *     margin
      */
-    record Gain(int zones, int load) implements Comparable<Gain> {
-        static final Gain NONE = new Gain(0, 0);
+    record Gain(int zones, int machines, int load) implements Comparable<Gain> {
+        static final Gain NONE = new Gain(0, 0, 0);
+        private static final Comparator<Gain> ORDER =
+                Comparator.comparingInt(Gain::zones)
+                        .thenComparingInt(Gain::machines)
+                        .thenComparingInt(Gain::load);
 
         @Override
         public int compareTo(Gain other) {
-            return zones != other.zones
-                    ? Integer.compare(zones, other.zones)
-                    : Integer.compare(load, other.load);
+            return ORDER.compare(this, other);
         }
     }
 
     /** A move must gain more than this, so that a small change of sizes does not reverse it. */
     private static final int LOAD_MARGIN = DiskUse.MEMBER_WEIGHT / 2;
 
+    private final PlacementView view;
     private final DiskUse disks;
     private final int replicationFactor;
     private final Map<ShardGroupId, List<PlacedMember>> retained = new HashMap<>();
@@ -51,6 +57,7 @@ final class ProjectedPlacement {
     private long nextSerial;
 
     ProjectedPlacement(PlacementView view, DiskUse disks) {
+        this.view = view;
         this.disks = disks;
         replicationFactor = view.topology().replicationFactor();
         nextSerial = view.topology().nextSerial();
@@ -58,13 +65,7 @@ final class ProjectedPlacement {
         for (ShardGroupImage group : view.image().groups().values()) {
             retained.put(group.id(), new ArrayList<>());
             List<PlacedMember> oldestFirst =
-                    view.members(group).stream()
-                            .filter(
-                                    member ->
-                                            view.isEligible(member.host())
-                                                    && !view.hasFailed(member))
-                            .sorted(Comparator.comparingLong(PlacedMember::serial))
-                            .toList();
+                    view.oldestFirst(group).stream().filter(view::keeps).toList();
             oldestFirst.stream().limit(replicationFactor).forEach(this::add);
             oldestFirst.stream().skip(replicationFactor).forEach(surplus::add);
         }
@@ -82,14 +83,33 @@ final class ProjectedPlacement {
         return loads.getOrDefault(host.name(), 0);
     }
 
+    /** Returns the candidates that share the fewest failure domains with the group's members. */
+    List<HostImage> bestSpread(ShardGroupId group, List<HostImage> candidates) {
+        if (candidates.isEmpty()) return candidates;
+        Comparator<HostImage> order =
+                Comparator.comparing((HostImage host) -> sharesZone(group, host))
+                        .thenComparingInt(host -> membersOnMachine(group, host));
+        HostImage best = Collections.min(candidates, order);
+        return candidates.stream().filter(host -> order.compare(host, best) == 0).toList();
+    }
+
+    /** Counts the members that the group keeps on the other hosts of a host's machine. */
+    private int membersOnMachine(ShardGroupId group, HostImage host) {
+        return (int)
+                membersOf(group).stream()
+                        .filter(member -> view.sameMachine(member.host(), host))
+                        .count();
+    }
+
     /** Returns whether the group keeps a member on another host in the same zone. */
-    boolean sharesZone(ShardGroupId group, HostImage host) {
+    private boolean sharesZone(ShardGroupId group, HostImage host) {
         return membersOf(group).stream().anyMatch(member -> sameZone(member.host(), host));
     }
 
     /** Returns the benefit of moving the best-suited member of a complete group to a host. */
     Gain gainOfMove(ShardGroupId group, HostImage target) {
         int zoneCost = sharesZone(group, target) ? 1 : 0;
+        int machineCost = membersOnMachine(group, target);
         int targetLoad = load(target) + disks.weight(group, target);
         return membersOf(group).stream()
                 .map(PlacedMember::host)
@@ -99,6 +119,9 @@ final class ProjectedPlacement {
                                     sharesZone(group, source) || sameZone(source, target);
                             return new Gain(
                                     (redundant ? 1 : 0) - zoneCost,
+                                    view.sameMachine(source, target)
+                                            ? 0
+                                            : membersOnMachine(group, source) - machineCost,
                                     load(source) - targetLoad - LOAD_MARGIN);
                         })
                 .max(Comparator.naturalOrder())
@@ -127,7 +150,10 @@ final class ProjectedPlacement {
     /** Orders by placement quality first, and then by how cheap the removal is. */
     private Comparator<PlacedMember> worstPlacedLast() {
         return Comparator.comparing(
-                        (PlacedMember member) -> sharesZone(member.group(), member.host()))
+                        (PlacedMember member) ->
+                                view.livenessOf(member.host()) == HostLiveness.ABSENT)
+                .thenComparing(member -> sharesZone(member.group(), member.host()))
+                .thenComparingInt(member -> membersOnMachine(member.group(), member.host()))
                 .thenComparingInt(member -> load(member.host()))
                 .thenComparing(member -> !member.inSync())
                 .thenComparing(member -> !member.primary())

@@ -177,6 +177,7 @@ public final class HostClient {
                 MemoryWire.usage(report.getMemoryList()),
                 report.getPollingClusterId(),
                 report.getPollingVotersList(),
-                report.hasMembersDigest() ? report.getMembersDigest() : null);
+                report.hasMembersDigest() ? report.getMembersDigest() : null,
+                report.getMachine());
     }
 }

@@ -32,6 +32,7 @@ import java.util.Set;
  * @param pollingVoters the URIs of that cluster's voters; empty unless it is another cluster than
  *     the host's, and has a quorum
  * @param membersDigest a hash of the state of its members, or null if the host does not report it
+ * @param machine the machine that runs it, or empty if it is unknown
  */
 public record HostStatus(
         String name,
@@ -56,7 +57,8 @@ public record HostStatus(
         List<MemoryUsage> memory,
         String pollingClusterId,
         List<String> pollingVoters,
-        @Nullable Long membersDigest) {
+        @Nullable Long membersDigest,
+        String machine) {
 
     public HostStatus {
         seeds = List.copyOf(seeds);

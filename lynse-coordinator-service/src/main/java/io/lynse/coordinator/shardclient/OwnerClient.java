@@ -340,7 +340,8 @@ public final class OwnerClient {
                 report.getMetaEpoch(),
                 report.getTerm(),
                 report.getClosed(),
-                report.getMemberOf().isEmpty() ? null : report.getMemberOf());
+                report.getMemberOf().isEmpty() ? null : report.getMemberOf(),
+                report.getMachine());
     }
 
     private MetadataOwnerGrpc.MetadataOwnerBlockingV2Stub stubWith(Deadline deadline) {

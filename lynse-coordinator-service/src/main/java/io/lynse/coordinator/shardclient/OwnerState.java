@@ -27,6 +27,7 @@ import java.util.UUID;
  *     removed one must join again
  * @param memberOf the cluster that it has joined as a shard node, according to its disk; null if
  *     there is none
+ * @param machine the machine that runs it, or empty if it is unknown
  */
 public record OwnerState(
         NodeId node,
@@ -39,7 +40,8 @@ public record OwnerState(
         long metaEpoch,
         long term,
         boolean closed,
-        @Nullable String memberOf) {
+        @Nullable String memberOf,
+        String machine) {
 
     /**
      * One member of the Raft group.
@@ -99,7 +101,8 @@ public record OwnerState(
                         0,
                         term,
                         false,
-                        memberOf != null ? memberOf : clusterId)
+                        memberOf != null ? memberOf : clusterId,
+                        machine)
                 : this;
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import java.time.Duration;
 import java.util.List;
 
 class ClusterDiagnosisTest {
@@ -102,6 +103,58 @@ class ClusterDiagnosisTest {
                             "healthy",
                             "change-owners",
                             "info metadata_not_replicated metadata"),
+                    row(
+                            "a pending replacement has a time",
+                            equalNodes().dead("c").replacementIn(Duration.ofSeconds(530)),
+                            "degraded",
+                            "starts in 9 min",
+                            "warning node_not_healthy c"),
+                    row(
+                            "a planned copy is progress",
+                            equalNodes().plannedFill("c"),
+                            "healthy",
+                            "No action",
+                            "info replica_copying g1 and g2"),
+                    row(
+                            "a planned copy that is cut off is a fault",
+                            equalNodes().plannedFill("c").unreachable("c"),
+                            "degraded",
+                            "Open the cluster port",
+                            "warning replica_out_of_sync c",
+                            "info replica_copying g1 and g2"),
+                    row(
+                            "a cluster on one machine is healthy",
+                            equalNodes().machines("m1", "m1", "m1"),
+                            "healthy",
+                            "three machines",
+                            "info single_machine m1"),
+                    row(
+                            "two machines cannot protect a quorum",
+                            shardNodes().machines("m1", "m1", "m2"),
+                            "healthy",
+                            "three machines",
+                            "info quorum_on_one_machine m1"),
+                    row(
+                            "owners share one of three machines",
+                            shardNodes().machines("m1", "m1", "m2", "m3"),
+                            "degraded",
+                            "change-owners",
+                            "warning quorum_on_one_machine m1"),
+                    row(
+                            "a shared machine does not stop a rolling upgrade",
+                            shardNodes().machines("m1", "m1", "m2", "m3", ""),
+                            "healthy",
+                            "three machines",
+                            "info quorum_on_one_machine m1"),
+                    row(
+                            "a group needs one machine for its minimum",
+                            shardNodes()
+                                    .owners("a", "c", "d")
+                                    .minimum(2)
+                                    .machines("m1", "m1", "m2", "m3"),
+                            "degraded",
+                            "add-replica",
+                            "warning group_on_one_machine m1"),
                     row(
                             "a stale replica catches up",
                             equalNodes().stale("b"),
@@ -220,6 +273,8 @@ class ClusterDiagnosisTest {
         var healthy = new HealthReport(HealthReport.Overall.HEALTHY, List.of());
         assertThat(ClusterDiagnosis.of(equalNodes().build())).isEqualTo(healthy);
         assertThat(ClusterDiagnosis.of(shardNodes().build())).isEqualTo(healthy);
+        assertThat(ClusterDiagnosis.of(equalNodes().minimum(3).machines("m1", "m2", "m3").build()))
+                .isEqualTo(healthy);
     }
 
     @Test

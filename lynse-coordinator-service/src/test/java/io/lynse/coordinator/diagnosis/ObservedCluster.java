@@ -2,6 +2,7 @@ package io.lynse.coordinator.diagnosis;
 
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMachine;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenOwner;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenReport;
@@ -16,6 +17,7 @@ import io.lynse.model.cluster.UploadReport;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +40,9 @@ final class ObservedCluster {
     private final Set<String> stale = new HashSet<>();
     private final Set<String> diskFull = new HashSet<>();
     private final Set<String> unreachable = new HashSet<>();
+    private final Map<String, SeenMachine> machines = new HashMap<>();
+    private final Set<String> plannedFills = new HashSet<>();
+    private @Nullable Duration replacementIn;
     private List<String> owners = NODES;
     private @Nullable Problem primaryProblem;
     private @Nullable UploadReport imageUploads;
@@ -86,6 +91,24 @@ final class ObservedCluster {
         return this;
     }
 
+    /** Sets the machines of the nodes a, b, c and so on. */
+    ObservedCluster machines(String... names) {
+        for (int i = 0; i < names.length; i++) {
+            machines.put(Character.toString('a' + i), new SeenMachine(names[i], true, true));
+        }
+        return this;
+    }
+
+    ObservedCluster plannedFill(String node) {
+        groups.forEach(group -> plannedFills.add(node + "/" + group));
+        return stale(node);
+    }
+
+    ObservedCluster replacementIn(Duration left) {
+        replacementIn = left;
+        return this;
+    }
+
     ObservedCluster diskFull(String node) {
         diskFull.add(node);
         return this;
@@ -125,7 +148,9 @@ final class ObservedCluster {
                 owners.stream().map(this::owner).toList(),
                 List.of(),
                 imageUploads,
-                null);
+                null,
+                machines,
+                plannedFills);
     }
 
     private NodeState stateOf(String node) {
@@ -141,7 +166,8 @@ final class ObservedCluster {
                 node,
                 responds(node) ? HostLiveness.UP : HostLiveness.DOWN,
                 stateOf(node) == NodeState.HEALTHY ? "" : "failed",
-                ReasonCode.NONE);
+                ReasonCode.NONE,
+                replacementIn);
     }
 
     private SeenOwner owner(String node) {
@@ -159,6 +185,7 @@ final class ObservedCluster {
                 id,
                 primaryProblem,
                 NODES.stream().map(node -> member(id, node)).toList(),
+                NODES.size(),
                 NODES.size(),
                 List.of());
     }

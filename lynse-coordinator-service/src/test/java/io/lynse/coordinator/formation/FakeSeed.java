@@ -158,6 +158,7 @@ final class FakeSeed {
                 List.of(),
                 pollingClusterId,
                 pollingVoters,
-                null);
+                null,
+                "");
     }
 }

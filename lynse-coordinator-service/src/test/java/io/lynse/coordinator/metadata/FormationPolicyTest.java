@@ -245,7 +245,8 @@ class FormationPolicyTest {
                 position,
                 state.term(),
                 state.closed(),
-                state.memberOf());
+                state.memberOf(),
+                "");
     }
 
     @Test
@@ -319,7 +320,8 @@ class FormationPolicyTest {
                         0,
                         0,
                         false,
-                        clusterId));
+                        clusterId,
+                        ""));
     }
 
     private static Response owner(NodeAddress node, @Nullable String clusterId) {
@@ -342,6 +344,7 @@ class FormationPolicyTest {
                 0,
                 1,
                 false,
-                null);
+                null,
+                "");
     }
 }

@@ -105,7 +105,8 @@ class HostFormationPolicyTest {
                 0,
                 0,
                 false,
-                "one");
+                "one",
+                "");
     }
 
     private static HostImage host(String name, String nodeId, String host) {

@@ -97,7 +97,8 @@ class MetadataAdviceTest {
                             0,
                             0,
                             false,
-                            null));
+                            null,
+                            ""));
         }
         return diagnose(states, names);
     }

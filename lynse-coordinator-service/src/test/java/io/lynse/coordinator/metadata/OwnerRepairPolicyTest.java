@@ -279,7 +279,8 @@ class OwnerRepairPolicyTest {
                         1,
                         9,
                         false,
-                        null);
+                        null,
+                        "");
         assertThat(CommittedOwners.newest("one", List.of(old, leader, follower, foreign)))
                 .hasValue(new CommittedOwners(GROUP, owners("a@1 b@2 c@3")));
         assertThat(CommittedOwners.newest("one", List.of(foreign))).isEmpty();
@@ -303,7 +304,8 @@ class OwnerRepairPolicyTest {
                             1,
                             1,
                             suffix == '!',
-                            null);
+                            null,
+                            "");
             states.put("host:" + each.substring(at + 1, each.length() - 1), state);
         }
         return states;
@@ -316,7 +318,7 @@ class OwnerRepairPolicyTest {
             RaftRole role,
             List<OwnerState.Owner> owners) {
         return new OwnerState(
-                new NodeId(node), group, "one", role, owners, null, 1, 1, term, false, null);
+                new NodeId(node), group, "one", role, owners, null, 1, 1, term, false, null, "");
     }
 
     private static List<OwnerState.Owner> owners(String text) {

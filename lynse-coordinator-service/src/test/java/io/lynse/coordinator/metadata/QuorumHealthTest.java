@@ -216,7 +216,8 @@ class QuorumHealthTest {
                         0,
                         1,
                         false,
-                        null));
+                        null,
+                        ""));
     }
 
     private static Response owner(NodeAddress node, @Nullable String leader, long applied) {
@@ -242,6 +243,7 @@ class QuorumHealthTest {
                         applied,
                         1,
                         false,
-                        null));
+                        null,
+                        ""));
     }
 }

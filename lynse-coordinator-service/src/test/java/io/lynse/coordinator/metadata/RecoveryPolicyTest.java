@@ -143,7 +143,8 @@ class RecoveryPolicyTest {
                         9,
                         1,
                         true,
-                        null);
+                        null,
+                        "");
         var former = new NodeResponse(removed, new Member(new Epoch(3), 0));
         assertThat(decide(empty("a", 3), former).problems()).isEmpty();
         assertThat(decide(new NodeResponse(null, new Member(new Epoch(3), 0)), former).problems())
@@ -235,6 +236,7 @@ class RecoveryPolicyTest {
                 0,
                 1,
                 false,
-                null);
+                null,
+                "");
     }
 }

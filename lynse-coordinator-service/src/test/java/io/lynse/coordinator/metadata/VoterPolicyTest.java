@@ -32,13 +32,18 @@ class VoterPolicyTest {
 
     // A host is a letter, with an optional state after a colon. A number is the time in seconds for
     // which the host has been unresponsive. The result lists the next voters, with + before each
-    // one that must join the Raft group.
+    // one that must join the Raft group. A state that starts with @ names a machine.
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
                     three healthy voters stay                | a b c     | a b c d                     | unchanged
+                    a vote leaves a shared machine           | a b c     | a:@1 b:@1 c:@2 d:@3         | a c +d
+                    two machines allow no better spread      | a b c     | a:@1 b:@1 c:@2 d:@2         | unchanged
+                    spreading needs healthy voters           | a b c     | a:@1 b:@1 c:1 d:@3          | unchanged
+                    spreading needs every machine            | a b c     | a:@1 b:@1 c:@2 d            | unchanged
+                    growth prefers other machines            | a         | a:@1 b:@1 c:@2 d:@3         | a +c +d
                     a restarting voter stays                 | a b c     | a b c:59 d                  | unchanged
                     a dead voter is replaced                 | a b c     | a b c:60 d                  | a b +d
                     a draining voter is replaced             | a b c     | a:draining b c d            | b c +d
@@ -167,6 +172,7 @@ class VoterPolicyTest {
                 0,
                 0,
                 state.equals("removed"),
-                state.equals("second") ? "second" : "cluster");
+                state.equals("second") ? "second" : "cluster",
+                state.startsWith("@") ? state : "");
     }
 }

@@ -21,6 +21,21 @@ class ClusterConditionTest {
     }
 
     @Test
+    void aMoveIsHealthy() {
+        assertThat(cluster.join("d").step().view().fills()).isNotEmpty();
+        assertThat(condition(cluster)).isEqualTo(HEALTHY);
+    }
+
+    @Test
+    void aRisingFactorIsHealthyUntilAFilledMemberFallsBehind() {
+        assertThat(condition(cluster.join("d").poll().factor(4).poll())).isEqualTo(HEALTHY);
+        assertThat(condition(cluster.step().poll())).isEqualTo(HEALTHY);
+
+        cluster.converge().poll().breakMembers("d").failOver().repairMembers().poll();
+        assertThat(condition(cluster)).isEqualTo(DEGRADED);
+    }
+
+    @Test
     void isDownIfWritesFail() {
         assertThat(ClusterCondition.of(cluster.view(), false, _ -> true)).isEqualTo(DOWN);
         assertThat(ClusterCondition.of(cluster.view(), true, _ -> false)).isEqualTo(DOWN);

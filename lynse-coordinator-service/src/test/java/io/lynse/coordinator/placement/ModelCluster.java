@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * A real cluster image with simulated hosts. Every change goes through {@link Decision}, and every
  * placement action is checked against the safety rules. A host named {@code a.east} is in zone
- * {@code east}.
+ * {@code east}. A host named {@code a-m1} is on machine {@code m1}.
  */
 final class ModelCluster {
 
@@ -38,6 +38,7 @@ final class ModelCluster {
     private final Set<String> timedOut = new HashSet<>();
     private final Map<String, Long> diskBytes = new HashMap<>();
     private final Map<ShardGroupId, Long> groupBytes = new HashMap<>();
+    private Map<ShardGroupId, Integer> reachedFactors = Map.of();
     private ClusterImage image;
 
     ModelCluster(int groups, int replicationFactor, String... names) {
@@ -57,7 +58,17 @@ final class ModelCluster {
                                 .map(PlacedMember::uri)
                                 .filter(uri -> !unresponsive.contains(uri))
                                 .collect(Collectors.toSet());
-        return new PlacementView(image, liveness, responsive, timedOut, disks());
+        Map<String, String> machines =
+                liveness.keySet().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        name -> name,
+                                        name ->
+                                                name.contains("-")
+                                                        ? name.substring(name.indexOf('-') + 1)
+                                                        : ""));
+        return new PlacementView(
+                image, liveness, responsive, timedOut, disks(), machines, reachedFactors);
     }
 
     /** A member has no data until it is in sync. */
@@ -139,6 +150,12 @@ final class ModelCluster {
 
     ModelCluster drain(String name) {
         return apply(new Command.DrainHost(name, true));
+    }
+
+    /** Records the factors that the groups have reached, as a poll of the hosts does. */
+    ModelCluster poll() {
+        reachedFactors = view().nextReachedFactors();
+        return this;
     }
 
     ModelCluster factor(int factor) {

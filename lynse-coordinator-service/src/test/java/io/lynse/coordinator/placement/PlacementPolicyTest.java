@@ -1,5 +1,6 @@
 package io.lynse.coordinator.placement;
 
+import static io.lynse.coordinator.placement.HostLiveness.ABSENT;
 import static io.lynse.coordinator.placement.HostLiveness.DOWN;
 import static io.lynse.coordinator.placement.HostLiveness.JOINING;
 import static io.lynse.coordinator.placement.HostLiveness.OUT;
@@ -50,6 +51,54 @@ class PlacementPolicyTest {
         return List.of(
                 arguments("a balanced cluster", new ModelCluster(12, 3, "a", "b", "c"), ""),
                 arguments("a host may be restarting", abc().join("d").set("c", DOWN), ""),
+                arguments("a host reboots", abc().join("d").set("c", ABSENT).failOver(), ""),
+                arguments(
+                        "an absent host blocks writes",
+                        new ModelCluster(1, 2, "a", "b").join("c").set("b", ABSENT),
+                        "place c"),
+                arguments(
+                        "the member that blocked writes has a replacement",
+                        new ModelCluster(1, 2, "a", "b")
+                                .join("c")
+                                .set("b", ABSENT)
+                                .step()
+                                .catchUp(),
+                        "retire b"),
+                arguments(
+                        "an absent host is drained",
+                        abc().join("d").set("c", ABSENT).drain("c"),
+                        "place d"),
+                arguments(
+                        "an absent host blocks a drain",
+                        abc().join("d").join("e").set("b", ABSENT).drain("c").step(),
+                        "place e"),
+                arguments(
+                        "a restarted leader completes a replacement",
+                        replacingC().set("c", ABSENT).catchUp(),
+                        "retire c"),
+                arguments(
+                        "a new machine appears",
+                        new ModelCluster(1, 2, "a-m1", "b-m1").join("c-m2"),
+                        "place c-m2"),
+                arguments(
+                        "a zone has two machines",
+                        new ModelCluster(1, 2, "a-m1.east", "b-m1.east").join("c-m2.east"),
+                        "place c-m2.east"),
+                arguments(
+                        "a host reports no machine",
+                        new ModelCluster(1, 2, "a-m1", "b-m1").join("c"),
+                        ""),
+                arguments(
+                        "there is only one machine",
+                        new ModelCluster(1, 2, "a-m1").join("b-m1"),
+                        "place b-m1"),
+                arguments(
+                        "a replacement prefers another machine",
+                        new ModelCluster(1, 2, "a-m1", "b-m2")
+                                .join("c-m1")
+                                .join("d-m2")
+                                .set("b-m2", OUT),
+                        "place d-m2"),
                 arguments("a host is out", abc().join("d").set("c", OUT), "place d"),
                 arguments("no host can take the member", abc().set("c", OUT).failOver(), ""),
                 arguments("the primary is dead", abc().join("d").set("a", OUT), ""),
@@ -206,7 +255,8 @@ class PlacementPolicyTest {
     @ParameterizedTest
     @CsvSource({"2999, UP", "3000, DOWN", "14999, DOWN", "15000, OUT"})
     void silenceMakesAHostDownAndThenOut(long silenceMillis, HostLiveness expected) {
-        assertThat(UP.after(Duration.ofMillis(silenceMillis))).isEqualTo(expected);
+        assertThat(UP.after(Duration.ofMillis(silenceMillis), Duration.ofSeconds(15)))
+                .isEqualTo(expected);
     }
 
     private static String describe(PlacementView view, PlacementAction action) {

@@ -6,6 +6,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.ShardGroupImage;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -54,6 +55,21 @@ class PlacementPropertyTest {
         if (zones == 0) assertBalanced(cluster.view());
     }
 
+    @Test
+    void sixHostsOnThreeMachinesConvergeToOneMemberPerMachine() {
+        PlacementView view =
+                new ModelCluster(12, 3, "a-m1", "b-m1", "c-m2", "d-m2", "e-m3", "f-m3")
+                        .converge()
+                        .view();
+
+        for (ShardGroupImage group : view.image().groups().values()) {
+            assertThat(view.members(group))
+                    .map(member -> member.host().name().substring(2))
+                    .containsExactlyInAnyOrder("m1", "m2", "m3");
+        }
+        assertBalanced(view);
+    }
+
     private static void changeHosts(ModelCluster cluster, Random random, int zones) {
         List<HostImage> hosts = cluster.view().hosts();
         String name = hosts.get(random.nextInt(hosts.size())).name();
@@ -62,7 +78,9 @@ class PlacementPropertyTest {
                 if (hosts.size() < HOSTS_MAX) join(cluster, zones);
             }
             case 2 -> cluster.set(name, HostLiveness.OUT);
-            case 3 -> cluster.set(name, HostLiveness.DOWN);
+            case 3 ->
+                    cluster.set(
+                            name, random.nextBoolean() ? HostLiveness.DOWN : HostLiveness.ABSENT);
             case 4 -> cluster.set(name, HostLiveness.STOPPING);
             case 5 -> cluster.drain(name);
             case 6, 7 -> cluster.apply(new Command.DrainHost(name, false));

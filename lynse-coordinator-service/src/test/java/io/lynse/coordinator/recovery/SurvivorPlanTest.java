@@ -307,7 +307,18 @@ class SurvivorPlanTest {
                         .map(voter -> new OwnerState.Owner(new NodeId(voter), voter + ":9400"))
                         .toList();
         return new OwnerState(
-                new NodeId(name), group, null, RaftRole.NONE, owners, null, 0, 0, 0, false, "one");
+                new NodeId(name),
+                group,
+                null,
+                RaftRole.NONE,
+                owners,
+                null,
+                0,
+                0,
+                0,
+                false,
+                "one",
+                "");
     }
 
     private static MemberLog log(String node, long epoch, long last) {

@@ -3,6 +3,7 @@ package io.lynse.node.app;
 import io.lynse.config.definition.HostPort;
 import io.lynse.config.settings.ClusterBlock;
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.config.settings.PlacementSettings;
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.app.EqualNodes;
@@ -73,6 +74,7 @@ class ClusterNode {
     ReplicaHost replicaHost(
             ClusterNodeSettings node,
             ShardSettings shard,
+            PlacementSettings placement,
             LogApiSettings logs,
             Tls tls,
             ConfiguredStore store,
@@ -90,7 +92,11 @@ class ClusterNode {
                         cluster.groups(),
                         cluster.replicationFactor()),
                 new MemberSettingsFactory(shard).members(logs, store),
-                new Credentials(node.nodeKeys(), tls, new NodeHostName(shard.hostName())),
+                new Credentials(
+                        node.nodeKeys(),
+                        tls,
+                        new NodeHostName(shard.hostName()),
+                        placement.resolveMachine()),
                 budgets);
     }
 
@@ -217,10 +223,11 @@ class ClusterNode {
      * holder, which may be this node.
      */
     @Bean
-    ApplicationListener<ContextClosedEvent> handOver(ReplicaHost host, ClusterNodeInfo info) {
+    ApplicationListener<ContextClosedEvent> handOver(
+            ReplicaHost host, ClusterNodeInfo info, HostMonitor hosts) {
         return _ -> {
             info.markStopping();
-            host.drain();
+            host.drain(hosts.stopNotice());
         };
     }
 

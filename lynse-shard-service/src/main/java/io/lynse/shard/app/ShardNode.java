@@ -5,6 +5,7 @@ import io.lynse.config.settings.GrpcSettings;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.MaintenanceSettings;
+import io.lynse.config.settings.PlacementSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.engine.Engine;
@@ -95,7 +96,7 @@ import java.util.function.Supplier;
  * coordinators expect. Closing the context stops the node as SIGTERM does.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({ShardSettings.class, GrpcSettings.class})
+@EnableConfigurationProperties({ShardSettings.class, PlacementSettings.class, GrpcSettings.class})
 @Import({
     BootFeatures.class,
     ShipperRoutes.class,
@@ -196,8 +197,10 @@ public class ShardNode {
     }
 
     @Bean
-    Credentials credentials(HttpApiSettings api, Tls tls, ShardSettings shard) {
-        return new Credentials(api.keys(), tls, new NodeHostName(shard.hostName()));
+    Credentials credentials(
+            PlacementSettings placement, HttpApiSettings api, Tls tls, ShardSettings shard) {
+        return new Credentials(
+                api.keys(), tls, new NodeHostName(shard.hostName()), placement.resolveMachine());
     }
 
     /** The owner is idle until this node is made a metadata owner. */

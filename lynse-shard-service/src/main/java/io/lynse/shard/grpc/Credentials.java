@@ -14,12 +14,14 @@ import java.util.function.Function;
 
 /**
  * The API keys, TLS settings and host name with which this node and its peers identify each other.
+ *
+ * @param machine the machine that this node reports, or empty if it is unknown
  */
-public record Credentials(ApiKeys keys, Tls tls, NodeHostName hostName) {
+public record Credentials(ApiKeys keys, Tls tls, NodeHostName hostName, String machine) {
 
     /** Creates the credentials of a node that accepts calls for any host name. */
     public Credentials(ApiKeys keys, Tls tls) {
-        this(keys, tls, NodeHostName.ANY);
+        this(keys, tls, NodeHostName.ANY, "");
     }
 
     /** Returns a factory of authenticated channels, see {@link NodeChannels#factory}. */

@@ -96,7 +96,12 @@ public final class GrpcServer {
                         version,
                         staleEpochCounter,
                         callExecutor);
-        this.owners = new OwnerService(owner, () -> clusterId(membership), credentials.channels());
+        this.owners =
+                new OwnerService(
+                        owner,
+                        credentials.machine(),
+                        () -> clusterId(membership),
+                        credentials.channels());
         this.member = member;
         this.replication = new ReplicationService(member);
         this.snapshotLeases =

@@ -81,7 +81,11 @@ public final class HostServer implements AutoCloseable {
             Supplier<Optional<ClusterImage>> cache,
             Function<String, Optional<MemberEndpoint>> members) {
         owners =
-                new OwnerService(owner, () -> clusterId.get().orElse(null), credentials.channels());
+                new OwnerService(
+                        owner,
+                        credentials.machine(),
+                        () -> clusterId.get().orElse(null),
+                        credentials.channels());
         var router = new MemberRouter(members);
         var host =
                 new HostService(

@@ -129,6 +129,7 @@ final class HostService extends HostGrpc.HostImplBase {
                 .addAllSeeds(self.seeds())
                 .addAllRoles(HostWire.roles(self.roles()))
                 .setZone(self.zone())
+                .setMachine(owner.machine())
                 .setClusterId(clusterId.get().orElse(""))
                 .setGroups(self.groups())
                 .setReplicationFactor(self.replicationFactor())

@@ -56,6 +56,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     private static final Duration HEARTBEAT = Duration.ofMillis(1100);
 
     private final MetadataOwner owner;
+    private final String machine;
     private final Supplier<@Nullable String> memberOf;
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> leaderChannels = new ConcurrentHashMap<>();
@@ -69,9 +70,11 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
      */
     OwnerService(
             MetadataOwner owner,
+            String machine,
             Supplier<@Nullable String> memberOf,
             Function<String, ManagedChannel> connect) {
         this.owner = owner;
+        this.machine = machine;
         this.memberOf = memberOf;
         this.connect = connect;
     }
@@ -81,9 +84,16 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         Replies.respond(Replies.toleratingCancel(reply), this::report);
     }
 
+    String machine() {
+        return machine;
+    }
+
     OwnerReport report() {
         String cluster = memberOf.get();
-        return owner.describe().toBuilder().setMemberOf(cluster == null ? "" : cluster).build();
+        return owner.describe().toBuilder()
+                .setMachine(machine)
+                .setMemberOf(cluster == null ? "" : cluster)
+                .build();
     }
 
     /**

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -343,8 +344,10 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
      * Hands over all primaries and then the Raft leadership, so that clients do not notice the
      * shutdown. Blocks for the stop wait and a few seconds more, at most. Call this while the
      * coordinators still run.
+     *
+     * @param notice the minimum time for which this host reports that it is stopping
      */
-    public void drain() {
+    public void drain(Duration notice) {
         Duration stopWait = resources.settings.stopWait();
         if (stopWait.isPositive()) {
             Deadline deadline = Deadline.after(stopWait);
@@ -353,9 +356,13 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
             owner.awaitTurnToLeave(deadline, () -> false);
         }
         markStopping();
+        Deadline noticed = Deadline.after(notice);
         members.drain(SWITCHOVER_TIMEOUT);
         // Last, because the switchovers need the metadata leader.
         owner.transferLeadership(ELECTION_TIMEOUT);
+        while (!noticed.passed() && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(noticed.remainingNanos());
+        }
     }
 
     /** Waits for a running {@link #reconcile}, so that no member is opened afterwards. */

@@ -122,7 +122,7 @@ final class OwnerCluster implements AutoCloseable {
 
         void start(OwnerSettings settings) throws IOException {
             owner = MetadataOwner.start(disk, new NodeId(id), settings, OwnerCluster::channel);
-            service = new OwnerService(owner, () -> null, OwnerCluster::channel);
+            service = new OwnerService(owner, "", () -> null, OwnerCluster::channel);
             server =
                     NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                             .executor(calls)

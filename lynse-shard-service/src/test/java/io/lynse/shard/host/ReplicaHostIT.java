@@ -464,7 +464,7 @@ class ReplicaHostIT {
         probe(FIRST, view(FIRST).build());
         assertThat(describe().getStopping()).isFalse();
 
-        host.drain();
+        host.drain(Duration.ZERO);
 
         assertThat(describe().getStopping()).isTrue();
         assertThat(status(FIRST).getDraining()).isTrue();

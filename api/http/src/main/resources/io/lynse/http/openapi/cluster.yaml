@@ -39,8 +39,9 @@ Status:
           upgrade~: {finalized: boolean, oldest_release: string}
           object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, missing_objects: integer, groups: [object]}
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
-          nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null, memory~: object}]
-          moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]
+          nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null, machine~: string, replacement_in_seconds~: integer, memory~: object}]
+          replication_factor~: integer
+          moves~: [{group: string, to: string, kind~: string, bytes_done: integer, bytes_total: integer}]
           reshardings~: [Resharding]
           reshard_suggestions~: [{database_name: string, collection_name: string, rows: integer, from_shards: integer, to_shards: integer, command: string}]
     GET /api/v1/cluster/events:

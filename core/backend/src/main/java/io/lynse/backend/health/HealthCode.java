@@ -21,6 +21,14 @@ public enum HealthCode {
     COLLECTION_UNAVAILABLE,
     /** A shard group has fewer members than the replication factor. */
     REPLICA_MISSING,
+    /** A replica is being copied for a move or for a higher replication factor. */
+    REPLICA_COPYING,
+    /** All nodes run on one machine. */
+    SINGLE_MACHINE,
+    /** The failure of one machine would end the metadata quorum. */
+    QUORUM_ON_ONE_MACHINE,
+    /** The failure of one machine would stop a replicated shard group. */
+    GROUP_ON_ONE_MACHINE,
     /** A shard group needs a new member, and no node has the disk space for it. */
     NO_SPACE_FOR_REPLICA,
     /** A restore from the object store is running. */

@@ -25,6 +25,7 @@ public final class AllSettings {
                     MaintenanceSettings.class,
                     LoggingSettings.class,
                     ShardSettings.class,
+                    PlacementSettings.class,
                     GrpcSettings.class,
                     CoordinationSettings.class,
                     NodeKeySettings.class,

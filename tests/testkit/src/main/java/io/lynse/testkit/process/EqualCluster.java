@@ -21,6 +21,10 @@ public final class EqualCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String ALL_ROLES = "meta, ingest, query";
 
+    /** The default waits are longer than a test. */
+    public static final Map<String, String> REPLACEMENT_WAITS =
+            Map.of("LYNSE_REPLACE_AFTER", "15s", "LYNSE_REPLACE_STOPPED_AFTER", "15s");
+
     private final Path directory;
     private final int groups;
     private final Map<String, String> environment;
@@ -99,7 +103,8 @@ public final class EqualCluster implements AutoCloseable {
                         .collect(Collectors.joining(", "));
         Node node =
                 Node.equalNode(name, address, directory)
-                        .withEnvironment(environment)
+                        .withEnvironment(REPLACEMENT_WAITS)
+                        .withVariables(environment)
                         .withVariables(store)
                         .withFlags(flags);
         Files.writeString(
@@ -152,6 +157,7 @@ public final class EqualCluster implements AutoCloseable {
     /** Adds to the environment of a node that has not been started, and returns that node. */
     public Node withEnvironment(int index, Map<String, String> environment) {
         var merged = new HashMap<>(Node.FAST_START_ENVIRONMENT);
+        merged.putAll(REPLACEMENT_WAITS);
         merged.putAll(store);
         merged.putAll(environment);
         nodes.set(index, node(index).withEnvironment(merged));

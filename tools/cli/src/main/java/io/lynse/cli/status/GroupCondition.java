@@ -25,8 +25,10 @@ record GroupCondition(String name, HealthLevel level, String primary, List<Strin
      * Reads an entry of {@code shard_groups}.
      *
      * @param nodeName maps the URI of a member to the name of its node
+     * @param plannedTargets the nodes that receive an additional member, which is no fault
      */
-    static GroupCondition of(JsonNode group, Function<String, String> nodeName) {
+    static GroupCondition of(
+            JsonNode group, Function<String, String> nodeName, List<String> plannedTargets) {
         var faults = new LinkedHashMap<String, String>();
         for (JsonNode member : group.path("nodes")) {
             String state = member.path("state").asString("unknown");
@@ -37,6 +39,7 @@ record GroupCondition(String name, HealthLevel level, String primary, List<Strin
                 faults.putIfAbsent(replica.path("uri").asString("?"), "stale");
             }
         }
+        faults.keySet().removeIf(uri -> plannedTargets.contains(nodeName.apply(uri)));
         HealthLevel level = faults.isEmpty() ? HealthLevel.HEALTHY : HealthLevel.DEGRADED;
         return new GroupCondition(
                 group.path("name").asString("?"),

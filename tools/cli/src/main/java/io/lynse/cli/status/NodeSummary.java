@@ -52,7 +52,8 @@ public final class NodeSummary {
                         + ", "
                         + count
                         + (count == 1 ? " node, " : " nodes, ")
-                        + leader);
+                        + leader
+                        + factor(status));
         lines.addAll(align(rows));
         for (JsonNode move : status.path("moves")) lines.add(move(move));
         return lines;
@@ -77,11 +78,25 @@ public final class NodeSummary {
 
     /** Formats one replica move. The size is unknown until a snapshot transfer starts. */
     public static String move(JsonNode move) {
-        String line = "moving " + text(move, "group") + " to " + text(move, "to");
+        String group = text(move, "group");
+        String node = text(move, "to");
+        String line =
+                switch (move.path("kind").asString("")) {
+                    case "catch_up" -> group + " is catching up on " + node;
+                    case "add" -> "adding a replica of " + group + " on " + node;
+                    default -> "moving " + group + " to " + node;
+                };
         long total = move.path("bytes_total").asLong(0);
         if (total <= 0) return line;
         long done = Math.clamp(move.path("bytes_done").asLong(0), 0, total);
         return line + ": " + size(done) + " of " + size(total) + " (" + 100 * done / total + "%)";
+    }
+
+    /** Returns the end of a headline. Only equal nodes report a replication factor. */
+    static String factor(JsonNode status) {
+        return status.has("replication_factor")
+                ? ", replication factor " + text(status, "replication_factor")
+                : "";
     }
 
     private static String cell(JsonNode node, String column) {

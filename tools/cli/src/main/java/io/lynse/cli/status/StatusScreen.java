@@ -69,7 +69,8 @@ final class StatusScreen {
                         .filter(node -> node.path("leader").asBoolean(false))
                         .map(node -> ", leader " + TerminalText.escape(text(node, "id")))
                         .findFirst()
-                        .orElse(", no leader");
+                        .orElse(", no leader")
+                + NodeSummary.factor(snapshot.status());
     }
 
     // Scripts depend on the documented form "degraded: [CODE] MESSAGE".

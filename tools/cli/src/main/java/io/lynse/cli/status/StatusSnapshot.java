@@ -212,7 +212,16 @@ record StatusSnapshot(
     List<GroupCondition> groups() {
         return info.path("shard_groups")
                 .valueStream()
-                .map(group -> GroupCondition.of(group, this::nodeName))
+                .map(group -> GroupCondition.of(group, this::nodeName, plannedTargets(group)))
+                .toList();
+    }
+
+    private List<String> plannedTargets(JsonNode group) {
+        return status.path("moves")
+                .valueStream()
+                .filter(move -> move.path("group").equals(group.path("name")))
+                .filter(move -> List.of("move", "add").contains(move.path("kind").asString("")))
+                .map(move -> move.path("to").asString(""))
                 .toList();
     }
 
@@ -231,6 +240,7 @@ record StatusSnapshot(
         json.put("collection_count", isStandalone() ? null : info.path("collections").size());
         for (String key :
                 List.of(
+                        "replication_factor",
                         "index_count",
                         "events",
                         "pending_uploads",

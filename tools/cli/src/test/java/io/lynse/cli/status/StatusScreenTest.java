@@ -117,6 +117,33 @@ class StatusScreenTest {
     }
 
     @Test
+    void onlyAReplicaThatCatchesUpDegradesItsGroup() {
+        addCluster(-1);
+        health.put("status", "degraded");
+        status.put("replication_factor", 3);
+        List<String> kinds = List.of("move", "add", "catch_up");
+        for (int group = 0; group < kinds.size(); group++) {
+            status.withArray("moves")
+                    .addObject()
+                    .put("group", "g" + group)
+                    .put("to", "node-2")
+                    .put("kind", kinds.get(group));
+            info.withArray("/shard_groups/" + group + "/replicas")
+                    .addObject()
+                    .put("uri", "grpc://host2:9400/g" + group + "-9")
+                    .put("state", "stale");
+        }
+
+        assertThat(String.join("\n", StatusScreen.lines(snapshot, true)))
+                .containsSubsequence(
+                        "replication factor 3",
+                        "groups: 11 healthy, 1 degraded",
+                        "moving g0 to node-2",
+                        "adding a replica of g1 on node-2",
+                        "g2 is catching up on node-2");
+    }
+
+    @Test
     void scriptsGetEveryProblemOnOneEscapedLine() {
         addCluster(-1);
         health.put("status", "down");

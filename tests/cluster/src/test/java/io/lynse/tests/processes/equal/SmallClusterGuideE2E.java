@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.MinioServer;
@@ -252,6 +253,7 @@ class SmallClusterGuideE2E {
                             .replace("\"/var/", "\"" + root(node) + "/var/")
                             .replace("\"node-1\"", "\"node-" + node + "\""));
             var environment = new HashMap<>(variables);
+            environment.putAll(EqualCluster.REPLACEMENT_WAITS);
             environment.put(
                     "LYNSE_CLUSTER_GRPC_PORT", Integer.toString(clusterPort(ports.get(node))));
             List<String> arguments = List.of("server", "--config", config.toString());

@@ -40,6 +40,8 @@ final class SimPlacementLoop {
     private static final long INTERVAL = 300 * World.MILLI;
     private static final long RETRY_BACKOFF = 3 * World.SECOND;
 
+    private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(15);
+
     private record Contact(long respondedAt, HostLiveness liveness, boolean responds) {}
 
     private final HostSimulation cluster;
@@ -164,7 +166,10 @@ final class SimPlacementLoop {
         Duration silence = Duration.ofNanos((now - last.respondedAt()) * LIVENESS_SPEEDUP);
         contacts.put(
                 listed.nodeId(),
-                new Contact(last.respondedAt(), last.liveness().after(silence), false));
+                new Contact(
+                        last.respondedAt(),
+                        last.liveness().after(silence, REPLACEMENT_WAIT),
+                        false));
     }
 
     private void execute(PlacementAction action) {

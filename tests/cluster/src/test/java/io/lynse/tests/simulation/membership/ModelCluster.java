@@ -33,6 +33,8 @@ import java.util.UUID;
  */
 final class ModelCluster {
 
+    private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(15);
+
     private record Contact(long respondedAt, HostLiveness liveness, @Nullable HostDisk disk) {}
 
     final String id;
@@ -98,7 +100,8 @@ final class ModelCluster {
             liveness.put(listed.name(), contact.liveness());
             if (contact.disk() != null) disks.put(listed.name(), contact.disk());
         }
-        return new PlacementView(image, liveness, groups.responsive(), Set.of(), disks);
+        return new PlacementView(
+                image, liveness, groups.responsive(), Set.of(), disks, Map.of(), Map.of());
     }
 
     void step() {
@@ -137,7 +140,11 @@ final class ModelCluster {
                     contacts.getOrDefault(
                             listed.nodeId(), new Contact(now, HostLiveness.JOINING, null));
             Duration silence = Duration.ofNanos(now - last.respondedAt());
-            next = new Contact(last.respondedAt(), last.liveness().after(silence), last.disk());
+            next =
+                    new Contact(
+                            last.respondedAt(),
+                            last.liveness().after(silence, REPLACEMENT_WAIT),
+                            last.disk());
         }
         contacts.put(listed.nodeId(), next);
     }

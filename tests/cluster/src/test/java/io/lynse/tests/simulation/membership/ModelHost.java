@@ -150,7 +150,8 @@ final class ModelHost {
                 epoch,
                 0,
                 log != null && !log.voters.list().contains(self),
-                clusterId());
+                clusterId(),
+                "");
     }
 
     void step() {
@@ -302,6 +303,7 @@ final class ModelHost {
                 List.of(),
                 poll.clusterId(),
                 poll.voters(),
-                null);
+                null,
+                "");
     }
 }
