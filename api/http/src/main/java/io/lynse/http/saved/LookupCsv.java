@@ -61,6 +61,8 @@ final class LookupCsv {
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final Pattern SEPARATOR_LINE =
             Pattern.compile("(?i)\"?sep=([^\"])\"?[,;\\t ]*\\R");
+    private static final Pattern ACCOUNTING_NEGATIVE =
+            Pattern.compile("\\([0-9][0-9.,\\h]*+\\)|[0-9][0-9.,\\h]*+-");
     private static final Pattern SIGNED_NUMBER =
             Pattern.compile("[-+][0-9]++(\\.[0-9]++)?([eE][-+]?[0-9]++)?");
     // Spreadsheets in many locales also split at semicolons and tabs.
@@ -117,6 +119,8 @@ final class LookupCsv {
                     for (int i : kept) {
                         String cell = i < row.cells().size() ? row.cells().get(i) : "";
                         DecimalMark mark = marks.get(i);
+                        if (mark != null && ACCOUNTING_NEGATIVE.matcher(cell).matches())
+                            throw unreadableNegative(row, cell);
                         if (cell.startsWith("'") && resemblesFormattedNumber(cell))
                             cell = cell.substring(1);
                         else if (mark != null && NumberProfile.formInLogs(cell).allows(mark))
@@ -155,13 +159,17 @@ final class LookupCsv {
                         .formatted(hasComma ? "comma" : "point", quote(unclear.cell())));
     }
 
-    /** Returns whether an upload could rewrite the text that follows any leading apostrophes. */
+    /**
+     * Returns whether an upload could rewrite or reject the text that follows any leading
+     * apostrophes.
+     */
     private static boolean resemblesFormattedNumber(String cell) {
         int start = 0;
         while (cell.startsWith("'", start)) start++;
         String text = cell.substring(start);
         NumberForm form = NumberProfile.formInLogs(text);
         return form == NumberForm.COMMA
+                || ACCOUNTING_NEGATIVE.matcher(text).matches()
                 || (form != NumberForm.NONE && !DecimalMark.POINT.normalize(text).equals(text));
     }
 
@@ -281,6 +289,14 @@ final class LookupCsv {
     private static HttpRejection notText() {
         return LogErrors.validation(
                 "the file is not text. Save it as CSV, and do not compress it.");
+    }
+
+    private static HttpRejection unreadableNegative(Line row, String cell) {
+        return CsvScanner.invalid(
+                row.number(),
+                quote(cell)
+                        + " is in a column of numbers, but sums would omit it. Write a leading"
+                        + " minus sign, or start the cell with an apostrophe to keep it as text");
     }
 
     private static HttpRejection tooWide(Line row, Line header) {

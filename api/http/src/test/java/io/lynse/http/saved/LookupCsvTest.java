@@ -85,6 +85,8 @@ class LookupCsvTest {
                 "a,b/x,\"1,234\"    # line 2: the comma in \"1,234\"",
                 "a;b/x;1.234        # line 2: the point in \"1.234\"",
                 "a;b/x;1.5/y;2,5    # line 3: the comma in \"2,5\"",
+                "a/1/2/(45.5)       # line 4: \"(45.5)\"",
+                "a/1/2/45.5-        # line 4: \"45.5-\"",
                 "name/Doe, Jo/Li, Bo # line 2: the row has 2 cells",
                 "//                 # the file has no rows"
             })
@@ -164,7 +166,16 @@ class LookupCsvTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"80,443", "-1,5", "'1,5", "1 024", "1.234.567", "1.100", "192.168.100.200"})
+            strings = {
+                "80,443",
+                "(45.5)",
+                "-1,5",
+                "'1,5",
+                "1 024",
+                "1.234.567",
+                "1.100",
+                "192.168.100.200"
+            })
     void textThatResemblesANumberSurvivesADownload(String text) throws IOException {
         var builder = new LookupTable.Builder(List.of("1,5", "b"));
         builder.add(List.of(text, 1.234));
