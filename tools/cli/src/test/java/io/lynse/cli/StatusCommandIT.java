@@ -96,10 +96,21 @@ class StatusCommandIT {
     @Test
     void waitOutlastsFailuresAndPrintsOnlyTheLastStatus() {
         var responses =
-                List.of(Response.error(503, ""), health("degraded"), health("healthy")).iterator();
-        server.on(HEALTH, _ -> responses.next());
+                List.of(Response.error(503, ""), health("healthy"), health("degraded")).iterator();
+        server.on(HEALTH, _ -> responses.hasNext() ? responses.next() : health("healthy"));
         assertThat(run("--wait", "5m")).as("%s", err).isZero();
         assertThat(out.toString()).startsWith("cluster healthy").doesNotContain("degraded");
+        assertThat(responses).as("one healthy poll does not end the wait").isExhausted();
+    }
+
+    @Test
+    void waitFailsIfItPrintsAGroupThatIsDown() {
+        server.on(HEALTH, _ -> health("healthy"))
+                .on(
+                        "/cluster_info",
+                        _ -> Response.ok("{\"shard_groups\":[{\"name\":\"g0\",\"leads\":false}]}"));
+        assertThat(run("--wait", "1ms")).isEqualTo(1);
+        assertThat(out.toString()).startsWith("cluster degraded").contains("no working primary");
     }
 
     @Test

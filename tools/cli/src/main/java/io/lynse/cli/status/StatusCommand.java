@@ -20,7 +20,6 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -108,12 +107,13 @@ public final class StatusCommand implements Callable<Integer> {
     // Polling works with every server version, and while the server is still starting.
     private static StatusPoll awaitHealthy(LynseClient client, Duration limit)
             throws InterruptedException {
+        var wait = new HealthWait(limit);
         long start = System.nanoTime();
         while (true) {
             StatusPoll poll = StatusPoll.of(client);
-            Duration left = limit.minusNanos(System.nanoTime() - start);
-            if (poll.isHealthy() || !left.isPositive()) return poll;
-            Thread.sleep(Collections.min(List.of(left, WAIT_INTERVAL)));
+            if (wait.endsWith(poll.isHealthy(), Duration.ofNanos(System.nanoTime() - start)))
+                return poll;
+            Thread.sleep(WAIT_INTERVAL);
         }
     }
 

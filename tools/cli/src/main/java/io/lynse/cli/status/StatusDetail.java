@@ -20,7 +20,7 @@ final class StatusDetail {
         JsonNode status = snapshot.status();
         var lines = new ArrayList<String>();
         if (snapshot.isStandalone()) {
-            lines.add(standaloneLine(status));
+            lines.add(standaloneLine(status, snapshot.level()));
         } else {
             lines.addAll(ClusterSummary.lines(snapshot.info()));
         }
@@ -48,11 +48,11 @@ final class StatusDetail {
         return lines.stream().map(TerminalText::escape).toList();
     }
 
-    private static String standaloneLine(JsonNode status) {
+    private static String standaloneLine(JsonNode status, HealthLevel level) {
         return "single node %s, %s, indexes: %d"
                 .formatted(
                         status.path("nodes").path(0).path("id").asString("?"),
-                        status.path("status").asString("?"),
+                        level.label(),
                         status.path("index_count").asLong(0));
     }
 

@@ -134,7 +134,26 @@ record StatusSnapshot(
         return status.has("moves");
     }
 
+    /**
+     * The routes respond at different moments, so the level is healthy only if all of them agree.
+     */
     HealthLevel level() {
+        HealthLevel diagnosed = diagnosedLevel();
+        if (diagnosed != HealthLevel.HEALTHY) return diagnosed;
+        boolean showsFault =
+                groups().stream().anyMatch(group -> group.level() != HealthLevel.HEALTHY)
+                        || status.path("nodes")
+                                .valueStream()
+                                .anyMatch(StatusSnapshot::isDownWithMembers);
+        return showsFault ? HealthLevel.DEGRADED : HealthLevel.HEALTHY;
+    }
+
+    private static boolean isDownWithMembers(JsonNode node) {
+        return node.path("state").asString("").equals("down")
+                && node.path("primaries").asInt(0) + node.path("replicas").asInt(0) > 0;
+    }
+
+    private HealthLevel diagnosedLevel() {
         if (health.has("status")) return HealthLevel.of(health.path("status").asString(""));
         HealthLevel reported = HealthLevel.of(status.path("status").asString("healthy"));
         if (groups().stream().anyMatch(group -> group.level() == HealthLevel.DOWN)) {
