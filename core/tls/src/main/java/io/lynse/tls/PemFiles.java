@@ -52,6 +52,13 @@ record PemFiles(
                 .anyMatch(text -> count(BEGIN, text) != count(END, text));
     }
 
+    /** Returns whether the key is encrypted, in the form of PKCS#8 or in OpenSSL's older form. */
+    boolean hasEncryptedKey() {
+        return privateKey != null
+                && (privateKey.contains("BEGIN ENCRYPTED PRIVATE KEY")
+                        || privateKey.contains("Proc-Type: 4,ENCRYPTED"));
+    }
+
     private static long count(Pattern pattern, String text) {
         return pattern.matcher(text).results().count();
     }

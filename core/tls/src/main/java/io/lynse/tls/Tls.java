@@ -93,12 +93,8 @@ public final class Tls {
         }
         TlsMaterial previous = current();
         TlsMaterial next = load(previous.version + 1, () -> files);
-        // Nodes with the same authority would reject this process as soon as it reconnects.
-        String cause = requiresNodeCertificates ? next.rejectionOf(next.chain) : null;
-        if (cause != null) {
-            throw new IllegalArgumentException(
-                    "--tls-authority rejects --tls-certificate: " + cause);
-        }
+        String refusal = next.reasonToKeep(previous, requiresNodeCertificates, Instant.now());
+        if (refusal != null) throw new IllegalArgumentException(refusal);
         material = next;
         if (next.chain.equals(previous.chain)) return;
         List<ManagedChannel> open;
@@ -125,6 +121,13 @@ public final class Tls {
         return current().chain.stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())
                 .min(Comparator.naturalOrder());
+    }
+
+    /** Returns the expiry of the certificate chain if it is near or has passed. */
+    public Optional<Instant> imminentExpiry(Instant now) {
+        return hasCertificate()
+                ? CertificateChains.imminentExpiry(current().chain, now)
+                : Optional.empty();
     }
 
     /**

@@ -9,6 +9,7 @@ import org.springframework.boot.ssl.pem.PemContent;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 
 import javax.net.ssl.KeyManager;
@@ -34,12 +35,22 @@ final class TlsMaterial {
     final X509ExtendedTrustManager trust;
     final SSLContext context;
 
+    /** Whether this version's authority accepted its chain when the files were loaded. */
+    private final boolean verified;
+
     /**
      * Parses the files.
      *
      * @throws RuntimeException if the files are malformed or do not match
      */
     TlsMaterial(long version, PemFiles files) {
+        if (files.hasEncryptedKey()) {
+            throw new IllegalArgumentException(
+                    "the private key is encrypted; decrypt it with openssl pkey");
+        }
+        PemContent certificate = PemContent.of(files.certificate());
+        this.chain = certificate == null ? List.of() : certificate.getCertificates();
+        CertificateChains.requireOrdered(chain);
         var pem = new PemSslBundleProperties();
         pem.getKeystore().setCertificate(files.certificate());
         pem.getKeystore().setPrivateKey(files.privateKey());
@@ -50,8 +61,6 @@ final class TlsMaterial {
         this.bundle = PropertiesSslBundle.get(pem);
         this.keys = (X509ExtendedKeyManager) bundle.getManagers().getKeyManagers()[0];
         this.trust = (X509ExtendedTrustManager) bundle.getManagers().getTrustManagers()[0];
-        PemContent certificate = PemContent.of(files.certificate());
-        this.chain = certificate == null ? List.of() : certificate.getCertificates();
         try {
             this.context = SSLContext.getInstance("TLS");
             context.init(
@@ -61,6 +70,39 @@ final class TlsMaterial {
         } catch (GeneralSecurityException unsupported) {
             throw new IllegalStateException("This JVM does not support TLS", unsupported);
         }
+        this.verified = verifiesOwnChain();
+    }
+
+    private boolean verifiesOwnChain() {
+        try {
+            return rejectionOf(chain) == null;
+        } catch (RuntimeException emptyTrustStore) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns why this version must not replace the previous one, or null if it may. Without mutual
+     * TLS, the authority can be unrelated to this process's chain. Its rejection then counts only
+     * if the previous chain was accepted.
+     */
+    @Nullable String reasonToKeep(TlsMaterial previous, boolean mutual, Instant now) {
+        if (verified || chain.isEmpty()) return null;
+        boolean mustVerify = mutual || previous.verified;
+        if (!mustVerify && chain.equals(previous.chain)) return null;
+        String invalid = CertificateChains.validityFault(chain, now);
+        if (invalid != null) return invalid;
+        if (mustVerify) {
+            return "--tls-certificate has no valid chain to "
+                    + (files.authority() == null ? "the JVM trust store" : "--tls-authority")
+                    + "; add the missing intermediate or CA certificates";
+        }
+        return CertificateChains.lacksIntermediate(previous.chain, chain)
+                ? "the chain in --tls-certificate lacks an intermediate certificate; append the"
+                        + " certificate of '"
+                        + chain.getLast().getIssuerX500Principal()
+                        + "'"
+                : null;
     }
 
     /**

@@ -42,6 +42,7 @@ public final class TlsReloader implements AutoCloseable {
     private final PeriodicTask task = new PeriodicTask("tls-reload", INTERVAL, this::poll);
     private @Nullable Reading previous;
     private boolean warned;
+    private volatile String failure = "";
 
     public TlsReloader(Tls tls, TlsSettings settings, Runnable onReload) {
         this.tls = tls;
@@ -50,14 +51,26 @@ public final class TlsReloader implements AutoCloseable {
     }
 
     public void start() {
-        if (settings.certificate() != null || settings.authority() != null) task.start();
+        if (hasFiles()) task.start();
+    }
+
+    public boolean hasFiles() {
+        return settings.certificate() != null || settings.authority() != null;
+    }
+
+    /** Returns why the files on disk are refused, or an empty string. */
+    public String failure() {
+        return failure;
     }
 
     synchronized Outcome poll() {
         Reading reading = read();
         boolean stable = reading.equals(previous);
         previous = reading;
-        if (reading.equals(new Reading.Content(tls.current().files))) return Outcome.UNCHANGED;
+        if (reading.equals(new Reading.Content(tls.current().files))) {
+            failure = "";
+            return Outcome.UNCHANGED;
+        }
         if (!stable) {
             warned = false;
             return Outcome.WAITING;
@@ -82,6 +95,7 @@ public final class TlsReloader implements AutoCloseable {
         } catch (IllegalArgumentException unusable) {
             return warnOnce(String.valueOf(unusable.getMessage()));
         }
+        failure = "";
         log.atInfo()
                 .addKeyValue(
                         "certificate_expiry", tls.expiry().map(Object::toString).orElse("none"))
@@ -91,6 +105,7 @@ public final class TlsReloader implements AutoCloseable {
     }
 
     private Outcome warnOnce(String reason) {
+        failure = reason;
         if (warned) return Outcome.STILL_UNUSABLE;
         warned = true;
         log.atWarn()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.config.settings.TlsSettings;
 import io.lynse.tls.TlsReloader.Outcome;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +30,7 @@ class PemFilesIT {
 
     @TempDir static Path directory;
 
+    private static KeyStore keys;
     private static byte[] certificate;
     private static byte[] privateKey;
     private static byte[] otherCertificate;
@@ -35,31 +38,28 @@ class PemFilesIT {
 
     @BeforeAll
     static void generateKeyPairs() throws Exception {
-        KeyStore keys = generate("node.p12");
-        certificate = keys.getCertificate("node").getEncoded();
-        privateKey = keys.getKey("node", PASSWORD.toCharArray()).getEncoded();
-        KeyStore other = generate("other.p12");
-        otherCertificate = other.getCertificate("node").getEncoded();
-        otherKey = other.getKey("node", PASSWORD.toCharArray()).getEncoded();
+        generate("root", "-ext", "bc:c");
+        generate("mid", "-ext", "bc:c", "-signer", "root");
+        generate("leaf", "-signer", "mid");
+        generate("expired", "-signer", "mid", "-startdate", "-2d", "-validity", "1");
+        keys = generate("other");
+        certificate = keys.getCertificate("root").getEncoded();
+        privateKey = keys.getKey("root", PASSWORD.toCharArray()).getEncoded();
+        otherCertificate = keys.getCertificate("other").getEncoded();
+        otherKey = keys.getKey("other", PASSWORD.toCharArray()).getEncoded();
     }
 
-    private static KeyStore generate(String name) throws Exception {
-        Path store = directory.resolve(name);
+    /** Adds a key pair to the shared key store. */
+    private static KeyStore generate(String name, String... options) throws Exception {
+        Path store = directory.resolve("keys.p12");
+        var command = new ArrayList<String>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC"));
+        command.addAll(List.of("-alias", name, "-dname", "CN=" + name));
+        command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
+        command.addAll(List.of(options));
         Process keytool =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                        .toString(),
-                                "-genkeypair",
-                                "-alias",
-                                "node",
-                                "-keyalg",
-                                "EC",
-                                "-dname",
-                                "CN=node",
-                                "-keystore",
-                                store.toString(),
-                                "-storepass",
-                                PASSWORD)
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("log").toFile())
                         .start();
@@ -135,6 +135,7 @@ class PemFilesIT {
             assertThat(List.of(reloader.poll(), reloader.poll(), reloader.poll()))
                     .containsExactly(Outcome.WAITING, Outcome.WARNED, Outcome.STILL_UNUSABLE);
             assertThat(tls.current()).isSameAs(before);
+            assertThat(reloader.failure()).isNotEmpty();
 
             Files.writeString(crt, second);
             Files.writeString(key, pem("PRIVATE KEY", otherKey));
@@ -142,13 +143,71 @@ class PemFilesIT {
             assertThat(List.of(reloader.poll(), reloader.poll(), reloader.poll()))
                     .containsExactly(Outcome.WAITING, Outcome.RELOADED, Outcome.UNCHANGED);
             assertThat(tls.current().chain.getFirst().getEncoded()).isEqualTo(otherCertificate);
+            assertThat(reloader.failure()).isEmpty();
         }
+    }
+
+    /** Without a cause, the chain must be installed. */
+    @ParameterizedTest
+    @CsvSource({
+        "root, expired, expired mid, expired at",
+        ", expired, expired mid, expired at",
+        "root, leaf, leaf, no valid chain",
+        ", leaf, leaf, lacks an intermediate",
+        "root, other, other, no valid chain",
+        "root, leaf, leaf root mid, in order",
+        "root, leaf, mid leaf, first",
+        "root, leaf, leaf leaf mid, twice",
+        "root, leaf, leaf mid root,",
+        "mid, leaf, leaf,",
+        "other, leaf, leaf mid root,",
+        ", other, other,",
+        ", mid, mid,"
+    })
+    void onlyAUsableChainReplacesAWorkingOne(
+            @Nullable String authority, String owner, String chain, @Nullable String cause)
+            throws Exception {
+        Tls tls = Tls.of(write(authority, "leaf", "leaf mid"));
+        TlsMaterial before = tls.current();
+        PemFiles next = PemFiles.read(write(authority, owner, chain));
+        if (cause == null) {
+            tls.install(next);
+            assertThat(tls.current().files).isEqualTo(next);
+        } else {
+            assertThatThrownBy(() -> tls.install(next)).hasMessageContaining(cause);
+            assertThat(tls.current()).isSameAs(before);
+        }
+    }
+
+    @Test
+    void namesTheEncryptionOfATraditionalKey() {
+        String key =
+                pem("RSA PRIVATE KEY", new byte[99])
+                        .replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n\n");
+        var files = new PemFiles(pem("CERTIFICATE", certificate), key, null);
+        assertThatThrownBy(() -> new TlsMaterial(0, files)).hasMessageContaining("encrypted");
     }
 
     @Test
     void nodeCertificatesRequireAnAuthority() {
         assertThatThrownBy(() -> new TlsSettings(Path.of("crt"), Path.of("key"), null, true))
                 .hasMessageContaining("--tls-authority");
+    }
+
+    private static TlsSettings write(@Nullable String authority, String owner, String chain)
+            throws Exception {
+        byte[] key = keys.getKey(owner, PASSWORD.toCharArray()).getEncoded();
+        return new TlsSettings(
+                writeCertificates("chain", chain),
+                Files.writeString(directory.resolve("key"), pem("PRIVATE KEY", key)),
+                authority == null ? null : writeCertificates("authority", authority));
+    }
+
+    private static Path writeCertificates(String file, String names) throws Exception {
+        var text = new StringBuilder();
+        for (String name : names.split(" ", -1))
+            text.append(pem("CERTIFICATE", keys.getCertificate(name).getEncoded()));
+        return Files.writeString(directory.resolve(file), text);
     }
 
     private static String pem(String type, byte[] content) {

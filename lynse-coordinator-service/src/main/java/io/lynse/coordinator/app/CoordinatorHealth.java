@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.alerts.AlertLoop;
+import io.lynse.backend.health.CredentialProblems;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.StorageProblems;
 import io.lynse.backend.health.TaskProblems;
@@ -17,17 +18,34 @@ import io.lynse.files.FileDescriptors;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.maintenance.retention.LogSettingsService;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Adds the health route to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
 class CoordinatorHealth {
+
+    @Bean
+    Gauge differingKeysGauge(LogSettingsService logSettings, MeterRegistry registry) {
+        return Gauge.builder(
+                        "lynse.api.keys.differ",
+                        () ->
+                                CredentialProblems.differingKeys(logSettings.credentials())
+                                                .isPresent()
+                                        ? 1
+                                        : 0)
+                .description("1 while the coordinators or equal nodes use different named keys")
+                .register(registry);
+    }
 
     @Bean
     HealthController healthController(
@@ -59,6 +77,9 @@ class CoordinatorHealth {
                     report = reshardings.addProblems(report, authority.image());
                     report = incompleteShards.addProblems(report);
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
+                    var credentials = new HashMap<>(observer.memberCredentials());
+                    credentials.putAll(logSettings.credentials());
+                    report = CredentialProblems.addTo(report, credentials, Instant.now());
                     if (FileDescriptors.areExhausted())
                         report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(

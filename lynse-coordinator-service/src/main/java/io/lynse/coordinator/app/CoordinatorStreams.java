@@ -20,6 +20,7 @@ import io.lynse.coordinator.stream.ClusterLogBackend;
 import io.lynse.coordinator.stream.ClusterLogDeployment;
 import io.lynse.coordinator.stream.ClusterSavedObjects;
 import io.lynse.http.alert.AlertRoutes;
+import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.retention.DropStreamController;
 import io.lynse.http.retention.RetentionController;
 import io.lynse.http.saved.SavedObjectRoutes;
@@ -61,12 +62,14 @@ class CoordinatorStreams {
             ClusterLogBackend backend,
             RestoreService restores,
             CoordinatorSettings settings,
+            CredentialFiles credentials,
             LogApiSettings logs) {
         Path cache = settings.statePath();
         return new LogSettingsService(
                 new ClusterLogDeployment(authority, lease, health, peers, backend, restores),
                 settings.coordinatorId(),
                 logs,
+                credentials::status,
                 cache.resolveSibling(cache.getFileName() + ".clock"));
     }
 

@@ -27,6 +27,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.ProductVersion;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.RaftRole;
 
@@ -130,6 +131,20 @@ public final class ClusterObserver {
         var problems = new ArrayList<>(report.problems());
         MixedVersions.of(versions(groups, coordinatorVersions)).ifPresent(problems::add);
         return new HealthReport(report.status(), problems);
+    }
+
+    /** Returns the credential status of each healthy member, by URI. */
+    public Map<String, CredentialStatus> memberCredentials() {
+        var byUri = new HashMap<String, CredentialStatus>();
+        for (ShardGroupImage group : authority.image().groups().values()) {
+            for (MemberImage member : group.members()) {
+                health.node(member.uri())
+                        .filter(NodeStatus::isHealthy)
+                        .map(NodeStatus::report)
+                        .ifPresent(report -> byUri.put(member.uri(), report.credentials()));
+            }
+        }
+        return byUri;
     }
 
     private Map<String, String> versions(List<SeenGroup> groups, Map<String, String> coordinators) {

@@ -1,12 +1,14 @@
 package io.lynse.coordinator.peer;
 
 import io.lynse.maintenance.retention.SettingsReport;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.task.TaskFailure;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /** The JSON form of a {@link SettingsReport}. A value that is null has no key. */
 public final class SettingsReportJson {
@@ -27,6 +29,12 @@ public final class SettingsReportJson {
                     .addObject()
                     .put("task", failure.task())
                     .put("exception", failure.exception());
+        CredentialStatus credentials = report.credentials();
+        out.put("keys_failure", credentials.keysFailure())
+                .put("keys_fingerprint", credentials.keysFingerprint())
+                .put("tls_failure", credentials.tlsFailure());
+        if (credentials.imminentExpiry() != null)
+            out.put("imminent_expiry_millis", credentials.imminentExpiry().toEpochMilli());
         return JsonMapper.shared().writeValueAsBytes(out);
     }
 
@@ -50,6 +58,14 @@ public final class SettingsReportJson {
                                         new TaskFailure(
                                                 each.required("task").stringValue(),
                                                 each.required("exception").stringValue()))
-                        .toList());
+                        .toList(),
+                new CredentialStatus(
+                        in.path("keys_failure").asString(""),
+                        in.path("keys_fingerprint").asString(""),
+                        in.path("tls_failure").asString(""),
+                        in.has("imminent_expiry_millis")
+                                ? Instant.ofEpochMilli(
+                                        in.path("imminent_expiry_millis").longValue())
+                                : null));
     }
 }

@@ -2,12 +2,14 @@ package io.lynse.coordinator.shardclient;
 
 import io.lynse.memory.MemoryUsage;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.wire.CredentialWire;
 import io.lynse.wire.MemoryWire;
 import io.lynse.wire.UploadWire;
 import io.lynse.wire.v1.ProbeReply;
@@ -54,6 +56,7 @@ import java.util.stream.Collectors;
  * @param memory the use of its memory plan, or empty if its version does not report it
  * @param coldCollections the ids of the collections whose vector index it is building or loading
  * @param streamCount the number of its log streams, or 0 if its version does not report it
+ * @param credentials the state of its keys file and TLS files
  */
 public record NodeReport(
         NodeId nodeId,
@@ -86,7 +89,8 @@ public record NodeReport(
         @Nullable UploadReport uploads,
         List<MemoryUsage> memory,
         Set<Long> coldCollections,
-        int streamCount) {
+        int streamCount,
+        CredentialStatus credentials) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
@@ -136,6 +140,7 @@ public record NodeReport(
                 reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null,
                 memory,
                 Set.copyOf(reply.getColdCollectionsList()),
-                reply.getStreamCount());
+                reply.getStreamCount(),
+                CredentialWire.status(reply.getCredentials()));
     }
 }

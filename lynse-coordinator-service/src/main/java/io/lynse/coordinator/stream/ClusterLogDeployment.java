@@ -26,6 +26,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;
@@ -104,7 +105,8 @@ public final class ClusterLogDeployment implements LogDeployment {
                         .toList();
         // Two addresses can lead to one process, whose clock must count once.
         var reports = new TreeMap<String, SettingsReport>();
-        peerReports(image, uris).forEach(report -> reports.put(report.node(), report));
+        peerReports(image, uris, own.get().credentials())
+                .forEach(report -> reports.put(report.node(), report));
         SettingsReport self = own.get();
         reports.put(self.node(), self);
 
@@ -126,11 +128,15 @@ public final class ClusterLogDeployment implements LogDeployment {
 
     /**
      * The settings of a process do not change. A healthy cluster without events or expiring rows
-     * deletes nothing by the clocks, so it surveys less often.
+     * deletes nothing by the clocks, so it surveys less often, unless the credential statuses
+     * differ.
      */
-    private List<SettingsReport> peerReports(ClusterImage image, List<String> uris) {
+    private List<SettingsReport> peerReports(
+            ClusterImage image, List<String> uris, CredentialStatus own) {
         PeerReports last = reusable;
-        if (last != null && last.processes().equals(image.coordinators().keySet())) {
+        if (last != null
+                && last.processes().equals(image.coordinators().keySet())
+                && last.reports().stream().allMatch(report -> report.credentials().equals(own))) {
             Duration age = Duration.ofNanos(System.nanoTime() - last.nanos());
             if (age.compareTo(IDLE_SURVEY_INTERVAL) < 0 && isKnownEmpty() && !expiresRows()) {
                 return last.reports().stream().map(report -> advanced(report, age)).toList();
@@ -162,7 +168,9 @@ public final class ClusterLogDeployment implements LogDeployment {
                 report.retention(),
                 report.partitionCount(),
                 report.clockMillis() + age.toMillis(),
-                null);
+                null,
+                report.taskFailures(),
+                report.credentials());
     }
 
     private NodeRegistry registry(ClusterImage image) {

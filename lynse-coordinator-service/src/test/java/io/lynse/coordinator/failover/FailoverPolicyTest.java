@@ -17,6 +17,7 @@ import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -594,7 +595,8 @@ class FailoverPolicyTest {
                         null,
                         List.of(),
                         Set.of(),
-                        0),
+                        0,
+                        CredentialStatus.UNKNOWN),
                 new Epoch(7),
                 DETECTION);
     }

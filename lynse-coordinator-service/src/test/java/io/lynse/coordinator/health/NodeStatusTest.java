@@ -7,6 +7,7 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -161,7 +162,8 @@ class NodeStatusTest {
                         null,
                         List.of(),
                         Set.of(),
-                        0),
+                        0,
+                        CredentialStatus.UNKNOWN),
                 "");
     }
 }

@@ -7,6 +7,7 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -68,7 +69,8 @@ class StallDetectorTest {
                         null,
                         List.of(),
                         Set.of(),
-                        0);
+                        0,
+                        CredentialStatus.UNKNOWN);
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

@@ -14,6 +14,7 @@ import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.RestoreFilter;
 import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.backup.BackupRoutes;
 import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
@@ -198,9 +199,17 @@ public class ShardNode {
 
     @Bean
     Credentials credentials(
-            PlacementSettings placement, HttpApiSettings api, Tls tls, ShardSettings shard) {
+            PlacementSettings placement,
+            HttpApiSettings api,
+            Tls tls,
+            ShardSettings shard,
+            CredentialFiles files) {
         return new Credentials(
-                api.keys(), tls, new NodeHostName(shard.hostName()), placement.resolveMachine());
+                api.keys(),
+                tls,
+                new NodeHostName(shard.hostName()),
+                placement.resolveMachine(),
+                files::status);
     }
 
     /** The owner is idle until this node is made a metadata owner. */

@@ -1,6 +1,7 @@
 package io.lynse.shard.app;
 
 import io.lynse.alerts.AlertLoop;
+import io.lynse.backend.health.CredentialProblems;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.StorageProblems;
 import io.lynse.backend.health.TaskProblems;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -53,6 +55,9 @@ class ShardNodeHealth {
                                             restore.progress().orElse(null))
                                     .report();
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
+                    report =
+                            CredentialProblems.addTo(
+                                    report, logSettings.credentials(), Instant.now());
                     if (FileDescriptors.areExhausted())
                         report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(

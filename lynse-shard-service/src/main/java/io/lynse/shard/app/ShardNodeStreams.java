@@ -7,6 +7,7 @@ import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.http.alert.AlertRoutes;
+import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.retention.DropStreamController;
 import io.lynse.http.retention.RetentionController;
 import io.lynse.http.saved.SavedObjectRoutes;
@@ -45,6 +46,7 @@ class ShardNodeStreams {
             MemberRuntime member,
             StandaloneLogBackend backend,
             StandaloneRestore restore,
+            CredentialFiles credentials,
             LogApiSettings logs) {
         return new LogSettingsService(
                 new StandaloneLogDeployment(
@@ -58,6 +60,7 @@ class ShardNodeStreams {
                                         && needsExpiryClock(member.engine().catalog())),
                 "this node",
                 logs,
+                credentials::status,
                 member.engine().storage().directory().resolve("retention.clock"));
     }
 

@@ -94,6 +94,7 @@ public final class GrpcServer {
                         memoryFactory,
                         settings.entryBytes(),
                         version,
+                        credentials.status(),
                         staleEpochCounter,
                         callExecutor);
         this.owners =

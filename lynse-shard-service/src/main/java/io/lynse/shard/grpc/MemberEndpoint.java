@@ -9,6 +9,7 @@ import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
 import io.lynse.memory.RequestMemorySource;
 import io.lynse.model.Deadline;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
@@ -75,6 +76,8 @@ public final class MemberEndpoint implements AutoCloseable {
                         memoryFactory,
                         RequestMemory.BLOCK_BYTES_MAX,
                         version,
+                        // The host's coordinator reports the status.
+                        () -> CredentialStatus.UNKNOWN,
                         staleEpochCounter,
                         responseExecutor);
         var files =

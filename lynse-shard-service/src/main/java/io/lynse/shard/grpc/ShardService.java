@@ -20,6 +20,7 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.cluster.UploadReport;
@@ -43,6 +44,7 @@ import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.CredentialWire;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.MemoryWire;
@@ -119,6 +121,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Implements the {@code Shard} gRPC service for one engine. Its methods run on virtual threads and
@@ -138,6 +141,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final RequestMemorySource memoryFactory;
     private final long entryBytesMax;
     private final String version;
+    private final Supplier<CredentialStatus> credentials;
     private final StaleEpochCounter staleEpochCounter;
     private final Executor executor;
     private final ReadCalls reads;
@@ -157,6 +161,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      * @param memoryFactory creates the request memory of each call
      * @param entryBytesMax the size limit of an entry or query batch
      * @param version the build version, reported in probes
+     * @param credentials the state of the keys file and the TLS files, reported in probes
      * @param staleEpochCounter the counter of calls with an old epoch, reported in probes
      * @param executor runs the chunked responses and multiplexed searches
      */
@@ -169,6 +174,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             RequestMemorySource memoryFactory,
             long entryBytesMax,
             String version,
+            Supplier<CredentialStatus> credentials,
             StaleEpochCounter staleEpochCounter,
             Executor executor) {
         this.engine = engine;
@@ -180,6 +186,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.memoryFactory = memoryFactory;
         this.entryBytesMax = entryBytesMax;
         this.version = version;
+        this.credentials = credentials;
         this.staleEpochCounter = staleEpochCounter;
         this.executor = executor;
         this.reads = new ReadCalls(member, memoryFactory::forRead, entryBytesMax, executor);
@@ -585,6 +592,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         GroupView view = acceptProbe(request);
         List<Long> cold = coldIndexes.collectionIds().join();
         return probeReply(member.probe(view, request.getUri(), Deadlines.current()), cold)
+                .setCredentials(CredentialWire.report(credentials.get()))
                 .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                 .build();
     }

@@ -8,6 +8,7 @@ import io.lynse.config.settings.StoreSettings;
 import io.lynse.files.FileDescriptors;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
+import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.auth.KeysFile;
 import io.lynse.http.auth.QuotaFilter;
 import io.lynse.http.blob.BlobRoutes;
@@ -45,6 +46,8 @@ import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.snapshots.SnapshotSettings;
+import io.lynse.tls.Tls;
+import io.lynse.tls.TlsReloader;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import jakarta.servlet.Filter;
@@ -287,12 +290,17 @@ public class HttpApi {
     }
 
     @Bean
-    FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(
-            RouteRegistry routes, HttpApiSettings settings) {
+    CredentialFiles credentialFiles(HttpApiSettings settings, Tls tls, TlsReloader reloader) {
         String path = settings.apiKeysFile();
-        KeysFile file = path == null ? null : new KeysFile(Path.of(path));
+        return new CredentialFiles(
+                path == null ? null : new KeysFile(Path.of(path)), tls, reloader);
+    }
+
+    @Bean
+    FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(
+            RouteRegistry routes, CredentialFiles files, HttpApiSettings settings) {
         var audit = new AuditLog(settings.auditLog(), System::nanoTime);
-        return registered(new ApiKeyFilter(routes, settings.keys(), file, audit), 3);
+        return registered(new ApiKeyFilter(routes, settings.keys(), files.keys(), audit), 3);
     }
 
     /** The budgets for all requests in this process, over both HTTP and gRPC. */

@@ -7,6 +7,7 @@ import io.lynse.query.api.NamePatterns;
 import org.jspecify.annotations.Nullable;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
@@ -71,8 +72,8 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
     /**
      * Parses words such as {@code databases=shop collections=a streams=shop-*,web}.
      *
-     * @throws IllegalArgumentException if a word is invalid; the message omits the word, which can
-     *     be a misplaced key
+     * @throws IllegalArgumentException if a word is invalid; the message omits a word that can be a
+     *     misplaced key
      */
     static KeyScope parse(String text) {
         var limits = new EnumMap<Kind, NamePatterns>(Kind.class);
@@ -96,10 +97,22 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
                         "expected NAME ROLES KEY, followed only by databases=, collections=,"
                                 + " streams=, lookups= or queries= with a list that has no spaces,"
                                 + " or by requests_per_second=, concurrent_queries= or"
-                                + " ingest_bytes_per_second=");
+                                + " ingest_bytes_per_second=; found the word "
+                                + UnknownWords.quote(word, limitNames()));
             }
         }
         return new KeyScope(limits, collections);
+    }
+
+    private static List<String> limitNames() {
+        Stream<String> prefixes =
+                Stream.concat(
+                        Stream.of(Kind.values()).map(kind -> kind.prefix),
+                        Stream.of(CollectionPatterns.PREFIX));
+        return Stream.concat(
+                        prefixes.map(prefix -> prefix.replace("=", "")),
+                        Stream.of(KeyQuota.Kind.values()).map(KeyQuota.Kind::label))
+                .toList();
     }
 
     private static IllegalArgumentException repeated(String prefix) {

@@ -27,6 +27,7 @@ public final class KeysFile implements AutoCloseable {
     private final PeriodicTask poller = new PeriodicTask("lynse-keys", POLL_INTERVAL, this::poll);
 
     private volatile NamedKeys keys;
+    private volatile String failure = "";
     private Content polled;
     private Content handled;
 
@@ -66,11 +67,13 @@ public final class KeysFile implements AutoCloseable {
         handled = polled;
         try {
             keys = parse(path, polled);
+            failure = "";
             log.atInfo()
                     .addKeyValue("file", path)
                     .addKeyValue("keys", keys.size())
                     .log("API keys reloaded");
         } catch (IllegalArgumentException invalid) {
+            failure = String.valueOf(invalid.getMessage());
             log.atWarn()
                     .addKeyValue("reason", invalid.getMessage())
                     .log("cannot reload the API keys; the previous keys stay valid");
@@ -97,6 +100,15 @@ public final class KeysFile implements AutoCloseable {
 
     @Nullable KeyGrant find(String presented) {
         return keys.find(presented);
+    }
+
+    /** Returns why the file on disk is refused, or an empty string. */
+    String failure() {
+        return failure;
+    }
+
+    String fingerprint() {
+        return keys.fingerprint();
     }
 
     boolean hasLimitedKey() {

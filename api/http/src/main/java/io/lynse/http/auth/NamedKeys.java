@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The parsed content of a keys file. Each line is {@code NAME ROLES KEY} with an optional {@link
@@ -25,7 +27,10 @@ import java.util.regex.Pattern;
  */
 final class NamedKeys {
 
-    private static final int KEY_LENGTH_MIN = 16;
+    static final int KEY_LENGTH_MIN = 16;
+
+    private static final List<String> ROLES = List.of("read", "write", "admin");
+    private static final int FINGERPRINT_DIGITS = 8;
     private static final String HASH_PREFIX = "sha256:";
 
     private static final Pattern SKIPPED = Pattern.compile("(?Us)\\s*+(#.*)?");
@@ -37,10 +42,41 @@ final class NamedKeys {
 
     private final Map<String, KeyGrant> grantsByHash;
     private final boolean hasLimitedKey;
+    private final String fingerprint;
 
     private NamedKeys(Map<String, KeyGrant> grantsByHash) {
         this.grantsByHash = Map.copyOf(grantsByHash);
         hasLimitedKey = grantsByHash.values().stream().anyMatch(grant -> grant.scope().isLimited());
+        fingerprint =
+                sha256(
+                                grantsByHash.entrySet().stream()
+                                        .map(
+                                                entry ->
+                                                        canonicalLine(
+                                                                entry.getKey(), entry.getValue()))
+                                        .sorted()
+                                        .collect(Collectors.joining("\n")))
+                        .substring(0, FINGERPRINT_DIGITS);
+    }
+
+    /** Nodes of different releases compare the fingerprint, so this text must stay the same. */
+    private static String canonicalLine(String hash, KeyGrant grant) {
+        Stream<String> roles =
+                ROLES.stream()
+                        .filter(
+                                role ->
+                                        grant.allows(
+                                                Access.valueOf(role.toUpperCase(Locale.ROOT))));
+        Stream<String> quotas =
+                grant.quota().limits().entrySet().stream()
+                        .map(limit -> limit.getKey().label() + "=" + limit.getValue())
+                        .sorted();
+        return String.join(
+                " ",
+                grant.name(),
+                hash,
+                grant.scope().text(),
+                Stream.concat(roles, quotas).collect(Collectors.joining(" ")));
     }
 
     /**
@@ -112,7 +148,10 @@ final class NamedKeys {
                         case "admin" -> Access.ADMIN;
                         default ->
                                 throw new IllegalArgumentException(
-                                        where + "unknown role; use read, write or admin");
+                                        where
+                                                + "unknown role "
+                                                + UnknownWords.quote(role, ROLES)
+                                                + "; use read, write or admin");
                     });
         }
         return roles;
@@ -158,6 +197,13 @@ final class NamedKeys {
     /** Returns the grant of a caller's key, or null if the key is unknown. */
     @Nullable KeyGrant find(String presented) {
         return grantsByHash.get(sha256(presented));
+    }
+
+    /**
+     * Returns one short hash of all entries. Comments, order and the form of a key do not count.
+     */
+    String fingerprint() {
+        return fingerprint;
     }
 
     int size() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.http.routetable.Access;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.stream.Stream;
 
 class KeysFileTest {
 
@@ -94,6 +96,44 @@ class KeysFileTest {
             assertThat(file.find(OTHER)).isNotNull();
             assertThat(file.find(KEY)).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a read KEY request_per_second=5, request_per_second",
+        "a read KEY database=KEY, database",
+        "a read KEY rps=5, rps",
+        "a wirte KEY, wirte",
+        "a read KEY KEY,",
+        "a read KEY secretsecretsecret==,",
+        "a read KEY streamssecret=abcdef,",
+        "a adminsecret KEY,",
+        "a read KEY secret,"
+    })
+    void anUnknownWordIsNamedUnlessItCouldBeASecret(String text, @Nullable String word) {
+        assertThatThrownBy(() -> NamedKeys.parse(text.replace("KEY", KEY)))
+                .hasMessageContaining(word == null ? "not shown" : "'" + word + "'")
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theFingerprintDependsOnlyOnWhatTheKeysGrant() {
+        String text =
+                "a read,write %s streams=x concurrent_queries=1\nb read %s".formatted(KEY, OTHER);
+        String same =
+                "b READ sha256:%s # new\r\n\na write,read %s concurrent_queries=1 streams=x"
+                        .formatted(NamedKeys.sha256(OTHER), KEY);
+        assertThat(NamedKeys.parse(same).fingerprint())
+                .isEqualTo(NamedKeys.parse(text).fingerprint());
+        assertThat(
+                        Stream.of(
+                                        text,
+                                        text + "2",
+                                        text.replace(",write", ""),
+                                        text.replace("=x", "=y"),
+                                        text.replace("=1", "=2"))
+                                .map(each -> NamedKeys.parse(each).fingerprint()))
+                .doesNotHaveDuplicates();
     }
 
     private static void pollTwice(KeysFile file) {

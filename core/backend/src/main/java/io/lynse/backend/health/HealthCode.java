@@ -47,6 +47,14 @@ public enum HealthCode {
     LISTENER_FAILED,
     /** The latest run of a periodic task ended with an unexpected exception. */
     BACKGROUND_TASK_FAILED,
+    /** A process refuses its changed keys file, so removed keys are still valid. */
+    KEYS_RELOAD_FAILED,
+    /** The coordinators or equal nodes use different named keys. */
+    KEYS_DIFFER,
+    /** A process refuses its changed TLS files. */
+    TLS_RELOAD_FAILED,
+    /** The TLS certificate of a process expires soon or has expired. */
+    CERTIFICATE_EXPIRING,
     /** The response comes from a shard node, which does not observe the rest of its cluster. */
     LOCAL_VIEW;
 

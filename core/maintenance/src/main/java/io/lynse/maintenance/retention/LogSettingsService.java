@@ -8,6 +8,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.LogSettings;
 import io.lynse.model.RetentionRule;
 import io.lynse.model.StreamPattern;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.task.PeriodicTask;
 import io.lynse.task.TaskFailure;
 
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Runs {@link LogSettingsPolicy} and {@link RetentionClock} on one node. Every node surveys the
@@ -49,6 +51,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
     private final LogDeployment deployment;
     private final String node;
     private final LogApiSettings own;
+    private final Supplier<CredentialStatus> credentials;
     private final RetentionClockFile file;
     private final PeriodicTask task =
             new PeriodicTask("lynse-log-settings", SURVEY_INTERVAL, this::runOnce);
@@ -68,10 +71,15 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
      * @param node the name of this node
      */
     public LogSettingsService(
-            LogDeployment deployment, String node, LogApiSettings own, Path clockFile) {
+            LogDeployment deployment,
+            String node,
+            LogApiSettings own,
+            Supplier<CredentialStatus> credentials,
+            Path clockFile) {
         this.deployment = deployment;
         this.node = node;
         this.own = own;
+        this.credentials = credentials;
         file = new RetentionClockFile(clockFile);
         clock = file.read();
         latest = new TimedSurvey(deployment.survey(this::report), System.nanoTime());
@@ -89,7 +97,8 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                 own.partitionCount(),
                 System.currentTimeMillis(),
                 known == null ? null : known.millis(),
-                PeriodicTask.failures());
+                PeriodicTask.failures(),
+                credentials.get());
     }
 
     @Override
@@ -169,6 +178,14 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         latest.survey().reports().forEach(each -> byNode.put(each.node(), each.taskFailures()));
         // The survey is stale if its own task fails.
         byNode.put(node, PeriodicTask.failures());
+        return byNode;
+    }
+
+    /** Returns the credential status of this node and of the surveyed ones, by node. */
+    public Map<String, CredentialStatus> credentials() {
+        var byNode = new TreeMap<String, CredentialStatus>();
+        latest.survey().reports().forEach(each -> byNode.put(each.node(), each.credentials()));
+        byNode.put(node, credentials.get());
         return byNode;
     }
 

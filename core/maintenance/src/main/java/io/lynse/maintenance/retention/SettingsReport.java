@@ -1,5 +1,6 @@
 package io.lynse.maintenance.retention;
 
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.task.TaskFailure;
 
 import org.jspecify.annotations.Nullable;
@@ -8,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One node's own settings, clocks and failing background tasks. A node's file stands for its flags
- * and variables too.
+ * One node's own settings, clocks, failing background tasks and credential status. A node's file
+ * stands for its flags and variables too.
  *
  * @param retention null if the file does not set it
  * @param partitionCount null if the file does not set it
@@ -22,19 +23,27 @@ public record SettingsReport(
         @Nullable Integer partitionCount,
         long clockMillis,
         @Nullable Long retentionClockMillis,
-        List<TaskFailure> taskFailures) {
+        List<TaskFailure> taskFailures,
+        CredentialStatus credentials) {
 
     public SettingsReport {
         taskFailures = List.copyOf(taskFailures);
     }
 
-    /** Creates a report without failing tasks. */
+    /** Creates a report of only the settings and clocks. */
     public SettingsReport(
             String node,
             @Nullable Duration retention,
             @Nullable Integer partitionCount,
             long clockMillis,
             @Nullable Long retentionClockMillis) {
-        this(node, retention, partitionCount, clockMillis, retentionClockMillis, List.of());
+        this(
+                node,
+                retention,
+                partitionCount,
+                clockMillis,
+                retentionClockMillis,
+                List.of(),
+                CredentialStatus.UNKNOWN);
     }
 }

@@ -15,6 +15,7 @@ import io.lynse.maintenance.retention.SettingsReport;
 import io.lynse.maintenance.retention.SettingsSurvey;
 import io.lynse.model.Deadline;
 import io.lynse.model.LogSettings;
+import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.query.api.QueryShard;
 import io.lynse.task.TaskFailure;
 import io.lynse.testkit.http.Api;
@@ -178,7 +179,12 @@ class SurveyedNodesIT {
             public Object postProcessBeforeInitialization(Object bean, String name) {
                 if (bean instanceof LogApiSettings own) settings = own;
                 return bean instanceof LogSettingsService && settings != null
-                        ? new LogSettingsService(OTHERS, "leader", settings, clockFile)
+                        ? new LogSettingsService(
+                                OTHERS,
+                                "leader",
+                                settings,
+                                () -> CredentialStatus.UNKNOWN,
+                                clockFile)
                         : bean;
             }
         };
@@ -199,7 +205,14 @@ class SurveyedNodesIT {
                     List.of(
                             self,
                             new SettingsReport("a", null, null, millis, null),
-                            new SettingsReport("b", null, null, millis, null, failuresOfB)),
+                            new SettingsReport(
+                                    "b",
+                                    null,
+                                    null,
+                                    millis,
+                                    null,
+                                    failuresOfB,
+                                    CredentialStatus.UNKNOWN)),
                     SettingsSurvey.NodeRegistry.PERMANENT);
         }
 

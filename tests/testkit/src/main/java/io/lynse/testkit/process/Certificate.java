@@ -27,6 +27,11 @@ public record Certificate(Path certificate, Path privateKey) {
         return generate(directory, name, ALIAS, List.of());
     }
 
+    /** Generates a self-signed certificate that has 3 of its 48 hours left. */
+    public static Certificate expiring(Path directory, String name) throws IOException {
+        return generate(directory, name, ALIAS, List.of("-startdate", "-45H"));
+    }
+
     /** Generates a CA certificate, which can {@link #sign} others. */
     public static Certificate authority(Path directory, String name) throws IOException {
         return generate(directory, name, ALIAS, List.of("-ext", "bc:c"));
