@@ -25,7 +25,7 @@ settings: {}
 cluster:
   # Shard nodes that store the cluster metadata, as GROUP-ORDINAL (for example `sg0-0`). List an odd number of nodes. If
   # empty, the chart selects three pods from as many groups as possible, or one pod if there are fewer than three.
-  # Applies only at the first start.
+  # After the first start, the list affects only the scheduling of the pods.
   metadataOwners: []
   # Number of hash buckets per collection.
   bucketCount: 4096
@@ -125,10 +125,10 @@ shard:
   settings: {}
   # CPU and memory for each shard pod. In addition to the heap and direct memory, allow for request bodies, quantized
   # vectors and the page cache. See docs/reference/limits.md.
+  # Without a memory request, a new workload requests its limit, and an installed workload keeps its request.
   resources:
     requests:
       cpu: 500m
-      memory: 2Gi
     limits:
       memory: 6Gi
   persistence:
@@ -146,7 +146,7 @@ shard:
   # parallel. `OnDelete` replaces a pod only when you delete it.
   updateStrategy: RollingUpdate
   # Pod anti-affinity between the members of a group. `hard` requires different Kubernetes nodes, `soft` prefers them,
-  # and `none` sets no rule.
+  # and `none` sets no rule. `hard` and `soft` also prefer different nodes and zones for the metadata owners.
   antiAffinity: soft
   # Topology key for spreading the members of a group. If empty, no spread constraint is set.
   spreadOver: topology.kubernetes.io/zone
@@ -162,6 +162,10 @@ shard:
   podAnnotations: {}
   # Additional labels for shard pods.
   podLabels: {}
+  # Additional volumes for shard pods.
+  extraVolumes: []
+  # Mounts of the additional volumes.
+  extraVolumeMounts: []
   # Startup probe limit, in seconds. Allow time to replay the log after the last checkpoint.
   startupSeconds: 1800
   # Seconds from SIGTERM to SIGKILL. A pod delays its shutdown while it is a primary whose replicas are all stale, or a
@@ -192,10 +196,10 @@ coordinator:
   settings: {}
   # CPU and memory for each coordinator pod. Allow for request bodies, which are stored outside the heap. See
   # docs/reference/limits.md.
+  # Without a memory request, a new workload requests its limit, and an installed workload keeps its request.
   resources:
     requests:
       cpu: 250m
-      memory: 1Gi
     limits:
       memory: 3Gi
   # Pod anti-affinity between coordinators. `hard` requires different Kubernetes nodes, `soft` prefers them, and `none`
@@ -215,6 +219,10 @@ coordinator:
   podAnnotations: {}
   # Additional labels for coordinator pods.
   podLabels: {}
+  # Additional volumes for coordinator pods.
+  extraVolumes: []
+  # Mounts of the additional volumes.
+  extraVolumeMounts: []
   # Startup probe limit, in seconds. At the first start, a coordinator waits for all shard nodes.
   startupSeconds: 600
   # Seconds for which a terminating pod keeps serving, so that its removal from the Service can propagate.
@@ -255,10 +263,10 @@ node:
   settings: {}
   # CPU and memory for each node pod. In addition to the heap and direct memory, allow for request bodies, quantized
   # vectors and the page cache. See docs/reference/limits.md.
+  # Without a memory request, a new workload requests its limit, and an installed workload keeps its request.
   resources:
     requests:
       cpu: 500m
-      memory: 2Gi
     limits:
       memory: 6Gi
   persistence:
@@ -295,6 +303,10 @@ node:
   podAnnotations: {}
   # Additional labels for node pods.
   podLabels: {}
+  # Additional volumes for node pods.
+  extraVolumes: []
+  # Mounts of the additional volumes.
+  extraVolumeMounts: []
   # Startup probe limit, in seconds. A node opens its HTTP port only after it has joined the cluster. At the first
   # start, that requires all seeds.
   startupSeconds: 1800
@@ -371,6 +383,15 @@ serviceAccount:
   # Annotations for the ServiceAccount.
   annotations: {}
 
+hooks:
+  # CPU and memory for the pods of the upgrade hook and of `helm test`. If empty, the requests and limits are `100m` and
+  # `64Mi`. These pods use the node selector, tolerations and priority class of the coordinators or equal nodes.
+  resources: {}
+  # Additional annotations for these pods, for example to disable a service mesh's sidecar.
+  podAnnotations: {}
+
+# Omits `runAsUser`, `runAsGroup` and `fsGroup` from `podSecurityContext`, so that OpenShift can assign them.
+openShift: false
 # Security context of the pods.
 podSecurityContext:
   runAsNonRoot: true
@@ -399,6 +420,14 @@ networkPolicy:
   clients: []
   # NetworkPolicy peers that the pods can reach on the S3 port, if `s3.bucket` is set. If empty, all are allowed.
   s3: []
+  # Allows connections to the EKS Pod Identity agent, if `s3.bucket` is set.
+  eksPodIdentity: false
+  embeddings:
+    # Port of the embeddings endpoint that the coordinators or equal nodes can reach. If 0, port 443 is allowed when
+    # their settings contain `LYNSE_EMBEDDINGS_MODEL`, unless they have `extraEgress` rules and `to` is empty.
+    port: 0
+    # NetworkPolicy peers that the pods can reach on that port. If empty, all are allowed.
+    to: []
   # NetworkPolicy peers that can scrape metrics from the pods.
   scrapers:
     - namespaceSelector:

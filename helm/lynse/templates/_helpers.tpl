@@ -382,7 +382,7 @@ number.
 {{- end }}
 {{- end -}}
 
-{{- /* Egress rule for the port of the S3 endpoint. Empty without a bucket. */ -}}
+{{- /* Egress rules for the S3 endpoint and its credentials. Empty without a bucket. */ -}}
 {{- define "lynse.s3Egress" -}}
 {{- if (.Values.s3).bucket -}}
 {{- $url := urlParse (.Values.s3.endpoint | default "") -}}
@@ -392,6 +392,13 @@ number.
   {{- with .Values.networkPolicy.s3 }}
   to: {{- toYaml . | nindent 4 }}
   {{- end }}
+{{- if .Values.networkPolicy.eksPodIdentity }}
+- ports:
+    - {port: 80, protocol: TCP}
+  to:
+    - ipBlock: {cidr: 169.254.170.23/32}
+    - ipBlock: {cidr: "fd00:ec2::23/128"}
+{{- end }}
 {{- end -}}
 {{- end -}}
 
@@ -458,19 +465,17 @@ volumeClaimTemplates:
 {{ printf "%s:%s" .image.repository (default .root.Chart.AppVersion .image.tag) | quote }}
 {{- end -}}
 
-{{- /*
-Scheduling and other shared pod settings.
-Arguments: root, service, labels (select the pods for anti-affinity and topology spread).
-*/ -}}
-{{- define "lynse.placement" -}}
+{{- /* Settings of every pod, including the hooks. Arguments: root, service. */ -}}
+{{- define "lynse.podSettings" -}}
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 serviceAccountName: {{ include "lynse.serviceAccount" .root }}
 automountServiceAccountToken: false
 enableServiceLinks: false
-terminationGracePeriodSeconds: {{ .service.terminationGracePeriodSeconds }}
-securityContext: {{- toYaml .root.Values.podSecurityContext | nindent 2 }}
+{{- $context := .root.Values.podSecurityContext | default dict }}
+{{- if .root.Values.openShift }}{{ $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}{{ end }}
+securityContext: {{- toYaml $context | nindent 2 }}
 {{- with .service.priorityClassName }}
 priorityClassName: {{ . }}
 {{- end }}
@@ -480,33 +485,24 @@ nodeSelector: {{- toYaml . | nindent 2 }}
 {{- with .service.tolerations }}
 tolerations: {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- if .service.affinity }}
-affinity: {{- toYaml .service.affinity | nindent 2 }}
-{{- else if eq .service.antiAffinity "hard" }}
-affinity:
-  podAntiAffinity:
-    requiredDuringSchedulingIgnoredDuringExecution:
-      - topologyKey: kubernetes.io/hostname
-        labelSelector:
-          matchLabels: {{- .labels | nindent 12 }}
-{{- else if eq .service.antiAffinity "soft" }}
-affinity:
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: kubernetes.io/hostname
-          labelSelector:
-            matchLabels: {{- .labels | nindent 14 }}
-{{- end }}
-{{- with .service.spreadOver }}
-topologySpreadConstraints:
-  - maxSkew: 1
-    topologyKey: {{ . }}
-    whenUnsatisfiable: ScheduleAnyway
-    labelSelector:
-      matchLabels: {{- $.labels | nindent 8 }}
-{{- end }}
+{{- end -}}
+
+{{- /* Egress rule for the embeddings endpoint, whose URL is a secret. Arguments: root, component. */ -}}
+{{- define "lynse.embeddingsEgress" -}}
+{{- $policy := .root.Values.networkPolicy -}}
+{{- $settings := merge (dict) (get .root.Values .component).settings .root.Values.settings -}}
+{{- $port := ($policy.embeddings).port -}}
+{{- /* An operator's own rules may restrict the destination, and the default rule would override that. */ -}}
+{{- if and $settings.LYNSE_EMBEDDINGS_MODEL (or ($policy.embeddings).to (not (index $policy .component).extraEgress)) -}}
+{{- $port = $port | default 443 -}}
+{{- end -}}
+{{- if $port -}}
+- ports:
+    - {port: {{ $port }}, protocol: TCP}
+  {{- with ($policy.embeddings).to }}
+  to: {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end -}}
 {{- end -}}
 
 {{- /* Egress rule for DNS. Policies apply to the DNS pod's port, which is 5353 on OpenShift. */ -}}
@@ -546,16 +542,12 @@ Spec of a pod that runs a script against the Service and exits. Arguments: root,
 In the script, `ask PATH [JSON]` sends a request and prints the response.
 */ -}}
 {{- define "lynse.clientPod" -}}
-{{- $image := .root.Values.coordinator.image -}}
-{{- if include "lynse.hasEqualNodes" .root }}{{ $image = .root.Values.node.image }}{{ end -}}
+{{- $service := .root.Values.coordinator -}}
+{{- if include "lynse.hasEqualNodes" .root }}{{ $service = .root.Values.node }}{{ end -}}
+{{- $image := $service.image -}}
 {{- $tlsSecret := include "lynse.tlsSecret" .root -}}
 restartPolicy: Never
-{{- with .root.Values.imagePullSecrets }}
-imagePullSecrets: {{- toYaml . | nindent 2 }}
-{{- end }}
-serviceAccountName: {{ include "lynse.serviceAccount" .root }}
-automountServiceAccountToken: false
-securityContext: {{- toYaml .root.Values.podSecurityContext | nindent 2 }}
+{{- include "lynse.podSettings" (dict "root" .root "service" $service) }}
 {{- with $tlsSecret }}
 volumes:
   - name: tls
@@ -575,6 +567,9 @@ containers:
     image: {{ include "lynse.image" (dict "root" .root "image" $image) }}
     imagePullPolicy: {{ $image.pullPolicy }}
     securityContext: {{- toYaml .root.Values.containerSecurityContext | nindent 6 }}
+    {{- /* The default is not in values.yaml, so that it also applies with --reuse-values. */}}
+    {{- $small := dict "cpu" "100m" "memory" "64Mi" }}
+    resources: {{- (.root.Values.hooks).resources | default (dict "requests" $small "limits" $small) | toYaml | nindent 6 }}
     {{- with include "lynse.optionalMounts" (dict "root" .root "hook" true) }}
     volumeMounts: {{- trim . | nindent 6 }}
     {{- end }}

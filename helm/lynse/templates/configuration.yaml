@@ -7,6 +7,8 @@ metadata:
   labels:
     {{- include "lynse.labels" . | nindent 4 }}
     {{- include "lynse.coordinatorLabels" . | nindent 4 }}
+  annotations:
+    lynse.io/metadata-owners: {{ include "lynse.installedOwners" . | quote }}
 data:
   cluster.json: |
     {{- include "lynse.clusterJson" . | nindent 4 }}

@@ -14,7 +14,10 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      maxUnavailable: 0
+      {{- $isExclusive := eq .Values.coordinator.antiAffinity "hard" }}
+      {{- with .Values.coordinator.affinity }}{{ $isExclusive = (.podAntiAffinity).requiredDuringSchedulingIgnoredDuringExecution }}{{ end }}
+      # With required anti-affinity, a new pod may have no machine until an old pod has stopped.
+      maxUnavailable: {{ if and $isExclusive (gt (int .Values.coordinator.replicas) 1) }}1{{ else }}0{{ end }}
       maxSurge: 1
   selector:
     matchLabels: {{- $labels | nindent 6 }}
@@ -32,7 +35,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      {{- include "lynse.placement" (dict "root" . "service" .Values.coordinator "labels" $labels) | trim | nindent 6 }}
+      {{- include "lynse.placement" (dict "root" . "service" .Values.coordinator "labels" $labels "owners" list "revisionLabel" (include "lynse.coordinatorRevisionLabel" .)) | trim | nindent 6 }}
       containers:
         - name: coordinator
           image: {{ include "lynse.image" (dict "root" . "image" .Values.coordinator.image) }}
@@ -93,7 +96,7 @@ spec:
             preStop:
               exec:
                 command: [sleep, {{ .Values.coordinator.preStopSeconds | quote }}]
-          resources: {{- toYaml .Values.coordinator.resources | nindent 12 }}
+          resources: {{- include "lynse.resources" (dict "root" . "component" "coordinator" "kind" "Deployment" "name" (print $full "-coordinator")) | nindent 12 }}
           volumeMounts:
             - name: cluster
               mountPath: /etc/lynse
@@ -103,7 +106,9 @@ spec:
             - name: tmp
               mountPath: /tmp
             {{- with include "lynse.optionalMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with .Values.coordinator.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with .Values.coordinator.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
         {{- with include "lynse.optionalVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
         - name: cluster
           configMap:

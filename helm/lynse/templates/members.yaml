@@ -49,6 +49,9 @@ metadata:
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- with (.Values.hooks).podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 spec:
   activeDeadlineSeconds: {{ .Values.shard.startupSeconds }}
   {{- include "lynse.clientPod" (dict "root" . "name" "members" "script" (include "lynse.settleMembers" .)) | nindent 2 }}

@@ -43,6 +43,7 @@ spec:
         - {port: {{ .Values.node.grpcPort }}, protocol: TCP}
     {{- include "lynse.dnsEgress" . | nindent 4 }}
     {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
+    {{- with include "lynse.embeddingsEgress" (dict "root" . "component" "node") }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.node).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -138,6 +139,7 @@ spec:
         - {port: {{ .Values.coordinator.port }}, protocol: TCP}
     {{- include "lynse.dnsEgress" . | nindent 4 }}
     {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
+    {{- with include "lynse.embeddingsEgress" (dict "root" . "component" "coordinator") }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.coordinator).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

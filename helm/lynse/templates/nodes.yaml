@@ -8,7 +8,9 @@
 {{- if eq (int $node.port) (int $node.grpcPort) }}{{ fail "node.port and node.grpcPort must differ." }}{{ end }}
 {{- $domain := printf "%s-nodes.%s.svc.%s" $full .Release.Namespace .Values.clusterDomain }}
 {{- $seeds := list }}
+{{- $seedPods := list }}
 {{- range $ordinal := until (int $node.seeds) }}
+{{- $seedPods = append $seedPods (printf "%s-node-%d" $full $ordinal) }}
 {{- $seeds = append $seeds (printf "%s-node-%d.%s:%d" $full $ordinal $domain (int $node.grpcPort)) }}
 {{- end }}
 apiVersion: apps/v1
@@ -40,7 +42,7 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
-      {{- include "lynse.placement" (dict "root" . "service" $node "labels" $labels) | trim | nindent 6 }}
+      {{- include "lynse.placement" (dict "root" . "service" $node "labels" $labels "owners" $seedPods) | trim | nindent 6 }}
       containers:
         - name: node
           image: {{ include "lynse.image" (dict "root" . "image" $node.image) }}
@@ -53,6 +55,10 @@ spec:
               value: {{ $node.port | quote }}
             - name: LYNSE_DATA_DIR
               value: /data
+            - name: LYNSE_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: LYNSE_CLUSTER_NODE_ID
               valueFrom:
                 fieldRef:
@@ -112,14 +118,16 @@ spec:
                       timeout 5 wget -qO- "{{ include "lynse.scheme" . }}://127.0.0.1:$LYNSE_PORT/health"{{ if include "lynse.tlsSecret" . }} --no-check-certificate{{ end }} | grep -q '"degraded":true'; do
                       sleep 1
                     done
-          resources: {{- toYaml $node.resources | nindent 12 }}
+          resources: {{- include "lynse.resources" (dict "root" . "component" "node" "kind" "StatefulSet" "name" (print $full "-node")) | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data
             - name: tmp
               mountPath: /tmp
             {{- with include "lynse.optionalMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with $node.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with $node.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
         {{- with include "lynse.optionalVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
         - name: tmp
           emptyDir: {}

@@ -2,11 +2,13 @@
 {{- $full := include "lynse.fullname" . }}
 {{- range $group := .Values.groups }}
 {{- $labels := printf "%s\nlynse.io/shard-group: %s" (include "lynse.shardLabels" $) $group.name }}
+{{- $name := include "lynse.statefulSetName" (dict "root" $ "group" $group.name) }}
+{{- $owners := include "lynse.ownerPods" (dict "root" $ "group" $group.name) | fromJsonArray }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "lynse.statefulSetName" (dict "root" $ "group" $group.name) }}
+  name: {{ $name }}
   namespace: {{ $.Release.Namespace }}
   labels:
     {{- include "lynse.labels" $ | nindent 4 }}
@@ -31,7 +33,7 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
-      {{- include "lynse.placement" (dict "root" $ "service" $.Values.shard "labels" $labels) | trim | nindent 6 }}
+      {{- include "lynse.placement" (dict "root" $ "service" $.Values.shard "labels" $labels "owners" $owners) | trim | nindent 6 }}
       containers:
         - name: shard
           image: {{ include "lynse.image" (dict "root" $ "image" $.Values.shard.image) }}
@@ -44,6 +46,10 @@ spec:
               value: {{ $.Values.shard.port | quote }}
             - name: LYNSE_DATA_DIR
               value: /data
+            - name: LYNSE_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: POD_NAME
               valueFrom:
                 fieldRef:
@@ -77,14 +83,16 @@ spec:
               containerPort: {{ include "lynse.grpcPort" $ }}
               protocol: TCP
           {{- include "lynse.probes" (dict "root" $ "service" $.Values.shard) | nindent 10 }}
-          resources: {{- toYaml $.Values.shard.resources | nindent 12 }}
+          resources: {{- include "lynse.resources" (dict "root" $ "component" "shard" "kind" "StatefulSet" "name" $name) | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data
             - name: tmp
               mountPath: /tmp
             {{- with include "lynse.optionalMounts" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with $.Values.shard.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with $.Values.shard.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
         {{- with include "lynse.optionalVolumes" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 8 }}{{ end }}
         - name: tmp
           emptyDir: {}

@@ -20,5 +20,8 @@ metadata:
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- with (.Values.hooks).podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 spec:
   {{- include "lynse.clientPod" (dict "root" . "name" "search" "script" (include "lynse.searchTest" .)) | nindent 2 }}

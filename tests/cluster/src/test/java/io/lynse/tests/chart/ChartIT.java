@@ -60,6 +60,7 @@ class ChartIT {
                     "LYNSE_PORT",
                     "PORT",
                     "LYNSE_DATA_DIR",
+                    "LYNSE_MACHINE",
                     "LYNSE_QDRANT_HTTP_PORT",
                     "LYNSE_QDRANT_GRPC_PORT",
                     "LYNSE_QDRANT_DATABASE",
@@ -93,7 +94,6 @@ class ChartIT {
                     "LYNSE_STORAGE_S3_PREFIX",
                     "LYNSE_STORAGE_S3_ENDPOINT",
                     "LYNSE_STORAGE_S3_FORCE_PATH_STYLE",
-                    "LYNSE_STORAGE_OBJECT_STORE_DIR",
                     "LYNSE_TLS_CERTIFICATE",
                     "LYNSE_TLS_PRIVATE_KEY",
                     "LYNSE_TLS_REQUIRE_NODE_CERTIFICATES",
@@ -589,13 +589,19 @@ class ChartIT {
     void anUpgradeCanScale() throws IOException {
         Path defaults = Helm.CHART.resolve("ci/defaults.yaml");
         Manifests before = render(defaults);
-        Manifests after =
-                render(
-                        defaults,
+        Stream<String> scaled =
+                Stream.of(
                         "--set-json",
                         "groups=[{\"name\":\"sg0\",\"replicas\":2},{\"name\":\"sg1\",\"replicas\":1},{\"name\":\"sg2\",\"replicas\":1}]",
                         "--set",
                         "coordinator.replicas=5");
+        String path = "/api/v1/namespaces/space/configmaps/release-lynse-cluster";
+        String installed = before.named("ConfigMap", "release-lynse-cluster").toString();
+        Manifests after;
+        try (var server = new MockApiServer(path, installed, directory)) {
+            Stream<String> arguments = Stream.concat(scaled, Stream.of(server.helmArguments()));
+            after = render(defaults, arguments.toArray(String[]::new));
+        }
         before.ofKind("StatefulSet")
                 .forEach(
                         set -> {

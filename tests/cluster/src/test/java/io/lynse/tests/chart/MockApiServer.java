@@ -63,7 +63,7 @@ final class MockApiServer implements AutoCloseable {
         Map<String, String> bodies =
                 Map.of(
                         "/version",
-                        "{\"major\": \"1\", \"minor\": \"30\", \"gitVersion\": \"v1.30.0\"}",
+                        "{\"major\": \"1\", \"minor\": \"31\", \"gitVersion\": \"v1.31.0\"}",
                         "/api",
                         "{\"kind\": \"APIVersions\", \"versions\": [\"v1\"]}",
                         "/api/v1",

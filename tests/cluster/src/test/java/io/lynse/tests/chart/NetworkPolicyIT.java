@@ -154,8 +154,39 @@ class NetworkPolicyIT {
                 .isEqualTo(passes);
     }
 
-    private static Manifests render(String values) throws IOException {
-        return Helm.installed().getLast().render(Helm.CHART.resolve("ci").resolve(values));
+    @ParameterizedTest(name = "{0} {1}: {2}:{3} {4}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    defaults    | settings.LYNSE_EMBEDDINGS_MODEL=m  | coordinator | 443  | true
+                    defaults    | settings.LYNSE_EMBEDDINGS_MODEL=m  | shard node  | 443  | false
+                    production  | settings.LYNSE_EMBEDDINGS_MODEL=m  | coordinator | 443  | false
+                    equal-nodes | networkPolicy.embeddings.port=8090 | equal node  | 8090 | true
+                    equal-nodes | networkPolicy.embeddings.port=8090 | equal node  | 443  | false
+                    """)
+    void podsThatServeClientsReachTheEmbeddingsEndpoint(
+            String file, String values, String from, int port, boolean passes) throws IOException {
+        Manifests chart = render(file + ".yaml", "--set", values);
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, "stranger"), port))
+                .isEqualTo(passes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'s3.bucket=logs,networkPolicy.eksPodIdentity=true', 169.254.170.23/32",
+        "'networkPolicy.embeddings.port=80,networkPolicy.embeddings.to[0].ipBlock.cidr=10.1.0.0/16',"
+            + " 10.1.0.0/16"
+    })
+    void podsReachOnlyTheConfiguredDestination(String values, String addresses) throws IOException {
+        Manifests chart = render("defaults.yaml", "--set", values);
+        Endpoint coordinator = endpoint(chart, "coordinator");
+        assertThat(passes(chart, coordinator, Endpoint.outside(addresses), 80)).isTrue();
+        assertThat(passes(chart, coordinator, endpoint(chart, "stranger"), 80)).isFalse();
+    }
+
+    private static Manifests render(String values, String... options) throws IOException {
+        return Helm.installed().getLast().render(Helm.CHART.resolve("ci").resolve(values), options);
     }
 
     private static Endpoint endpoint(Manifests chart, String name) {
