@@ -50,7 +50,9 @@ COPY --from=layers /work/layers/spring-boot-loader/ ./
 COPY --from=layers /work/layers/snapshot-dependencies/ ./
 COPY --from=layers /work/layers/application/ ./
 COPY bin/jvm.options ./
-RUN [ "$SERVICE" = lynse-coordinator-service ] || echo '--add-modules jdk.incubator.vector' >>jvm.options; \
+# With a larger default heap, the JVM would give up compressed pointers, and with them the CDS archive. -Xmx overrides the limit.
+RUN echo -XX:ErgoHeapSizeLimit=30000m >>jvm.options; \
+    [ "$SERVICE" = lynse-coordinator-service ] || echo '--add-modules jdk.incubator.vector' >>jvm.options; \
     [ ! -f bench.jar ] || echo -Dlynse.bench.jar=/app/bench.jar >>jvm.options
 # Starts the service once to create a class data sharing (CDS) archive, which halves the startup time. The exit status
 # of this run is ignored. The AOT cache of `bin/lynse prepare` would make the image too large. An equal node forms a

@@ -294,6 +294,14 @@ class LauncherIT {
         assertThat(serve()).contains("-XX:InitialHeapSize=256m", "-XX:GCTimeRatio=" + ratio);
     }
 
+    @ParameterizedTest(name = "{0} cores")
+    @CsvSource({"2,1", "8,7", "64,12"})
+    void moreCoresTolerateLessPauseTime(int cores, int ratio) throws Exception {
+        setMachineMemory(262_144);
+        script(path.resolve("getconf"), "echo " + cores);
+        assertThat(serve()).contains("-XX:GCTimeRatio=" + ratio);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "LYNSE_JAVA_OPTS,-Xmx64m",
