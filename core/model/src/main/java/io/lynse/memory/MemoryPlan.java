@@ -16,10 +16,15 @@ import java.lang.management.ManagementFactory;
  *
  * @param heapBytes the maximum heap
  * @param machineBytes the machine's physical memory, or the container's limit
+ * @param cores the processors that the process may use
  */
-public record MemoryPlan(long heapBytes, long machineBytes) {
+public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
 
     private static final long MIB = 1 << 20;
+    private static final long GIB = 1 << 30;
+
+    /** The cores for each step of {@link #scale}. */
+    private static final int BASE_CORES = 4;
 
     /** The heap of Spring, Tomcat, gRPC, the metadata and the open members of an idle node. */
     private static final long HEAP_BASELINE_BYTES = 64 * MIB;
@@ -31,7 +36,8 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             new MemoryPlan(
                     Runtime.getRuntime().maxMemory(),
                     ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
-                            .getTotalMemorySize());
+                            .getTotalMemorySize(),
+                    Runtime.getRuntime().availableProcessors());
 
     /**
      * The share of one use.
@@ -52,11 +58,32 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
         }
     }
 
+    /**
+     * The concurrency of the background work that all replicas of a process share.
+     *
+     * @param flushThreads the size of each of the two flush pools, for vectors and for logs
+     * @param uploadPartsMax the parts of S3 uploads that are buffered at once
+     * @param rangeRequestsMax the ranges that the segment cache downloads at once
+     */
+    public record Concurrency(
+            int flushThreads,
+            int logMergeThreads,
+            int checkpointUploadThreads,
+            int blockUploadThreads,
+            int uploadPartsMax,
+            int rangeRequestsMax) {}
+
     public MemoryPlan {
+        if (cores < 1) throw new IllegalArgumentException("cores must be at least 1: " + cores);
         if (heapBytes < 1 || machineBytes < 1) {
             throw new IllegalArgumentException(
                     "memory sizes must be positive: " + heapBytes + " and " + machineBytes);
         }
+    }
+
+    /** Creates the plan of a machine with few cores. */
+    public MemoryPlan(long heapBytes, long machineBytes) {
+        this(heapBytes, machineBytes, BASE_CORES);
     }
 
     public static MemoryPlan ofThisProcess() {
@@ -76,7 +103,7 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
             case QUERY_PARSING -> new Allowance(0, heap / 256, heap / 32);
             case COORDINATOR_QUERIES, SHARD_QUERIES -> new Allowance(0, heap / 32, heap / 8);
             case VECTOR_MEMTABLES -> memtables(memtableBytesMax() / memtableHeapWeight());
-            case LOG_MEMTABLES -> memtables(Math.clamp(heap / 8, 8 * MIB, 256 * MIB));
+            case LOG_MEMTABLES -> memtables(Math.clamp(heap / 8, 8 * MIB, scale() * 256 * MIB));
             case FLUSH_BUFFERS -> new Allowance(heap / 128, 0, heap / 4);
             case MEMTABLE_TEXT_INDEXES -> Allowance.upTo(heap / 16);
             case GRAPH_BUILDS -> Allowance.upTo(heap / 4);
@@ -134,13 +161,31 @@ public record MemoryPlan(long heapBytes, long machineBytes) {
         return Math.max(available, reserved + largest);
     }
 
+    public Concurrency concurrency() {
+        int scale = scale();
+        // Transfers must leave most of the S3 client's 256 connections to queries.
+        int transfers = Math.min(scale, 4);
+        return new Concurrency(
+                2 * scale, scale, 3 * transfers, 2 * transfers, 4 * transfers, 16 * transfers);
+    }
+
+    /**
+     * Returns the factor for the memtables and the background threads. Each thread has buffers that
+     * the pool does not count, so a step needs memory as well as cores. Those buffers then take no
+     * larger share than on a node with a heap of 1 GiB.
+     */
+    private int scale() {
+        long byMemory = Math.min(heapBytes / GIB, machineBytes / (4 * GIB));
+        return Math.clamp(Math.min(cores / BASE_CORES, byMemory), 1, 16);
+    }
+
     private Allowance memtables(long bytesMax) {
         return new Allowance(Math.min(heapBytes / 32, bytesMax), 0, bytesMax);
     }
 
     /** A small container also needs memory for the heap and for requests. */
     private long memtableBytesMax() {
-        return Math.min(256 * MIB, machineBytes / 8);
+        return Math.min(scale() * 256 * MIB, machineBytes / 8);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lynse.streams;
 
+import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.storage.resource.TaskPool;
@@ -12,13 +13,13 @@ import io.lynse.streams.remote.SegmentCache;
  * share.
  */
 public final class StreamResources implements AutoCloseable {
-    private static final int FLUSH_THREADS = 2;
+    private static final MemoryPlan.Concurrency LIMITS = MemoryPlan.ofThisProcess().concurrency();
 
     final StreamSettings settings;
     final BufferBudget budget;
     final SegmentCache cache;
-    final TaskPool flushes = TaskPool.fixed("lynse-stream-flush", FLUSH_THREADS);
-    final TaskPool merges = TaskPool.lowPriority("lynse-stream-merge");
+    final TaskPool flushes = TaskPool.fixed("lynse-stream-flush", LIMITS.flushThreads());
+    final TaskPool merges = TaskPool.lowPriority("lynse-stream-merge", LIMITS.logMergeThreads());
     private final StreamCounters counters = new StreamCounters();
 
     /** Creates the resources of a process that has no object store. */

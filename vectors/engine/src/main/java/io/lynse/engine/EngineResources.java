@@ -13,6 +13,7 @@ import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.warmup.ReadLoad;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
@@ -33,9 +34,6 @@ import java.util.concurrent.Semaphore;
 public final class EngineResources implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(EngineResources.class);
-
-    // So that one very large flush does not delay all others.
-    private static final int FLUSH_THREADS = 2;
 
     final StorageResources storage;
     final FlushResources flushes;
@@ -86,7 +84,7 @@ public final class EngineResources implements AutoCloseable {
                 new FlushResources(
                         settings.flushThresholds(),
                         settings.memtableBytesMax(),
-                        FLUSH_THREADS,
+                        MemoryPlan.ofThisProcess().concurrency().flushThreads(),
                         observer);
         searchPool =
                 new ComputePool("lynse-compute-", scheduler(settings), settings.searchQueueMax());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryUse;
 
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +21,9 @@ class EngineSettingsTest {
     void defaults() {
         assertThat(defaults.flushThresholds())
                 .isEqualTo(new FlushThresholds(20_000, 48 << 20, 300_000, Duration.ofSeconds(5)));
-        assertThat(defaults.memtableBytesMax()).isEqualTo(256 << 20);
+        assertThat(defaults.memtableBytesMax())
+                .isEqualTo(
+                        MemoryPlan.ofThisProcess().bytesMax(MemoryUse.OFF_HEAP_VECTOR_MEMTABLES));
         assertThat(defaults.queueBytesMax()).isEqualTo(64 << 20);
         assertThat(defaults.queueWait()).isEqualTo(Duration.ofSeconds(5));
         assertThat(defaults.checkpointInterval()).isEqualTo(Duration.ofSeconds(30));

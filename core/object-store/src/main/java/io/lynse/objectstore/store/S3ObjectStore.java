@@ -68,8 +68,9 @@ public final class S3ObjectStore implements ObjectStore {
     /** The limit for a request with all its attempts. A download's body is not included. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Allows for four parts that share a link of 256 KiB/s. A stall is detected much sooner. */
-    private static final Duration CALL_TIMEOUT_PER_MIB = Duration.ofSeconds(16);
+    /** Lets all parts in flight share a link of 256 KiB/s. A stall is detected much sooner. */
+    private static final Duration CALL_TIMEOUT_PER_MIB =
+            Duration.ofSeconds(4L * UploadBuffers.PARTS_IN_FLIGHT_MAX);
 
     private static final Logger log = LoggerFactory.getLogger(S3ObjectStore.class);
 

@@ -1,5 +1,6 @@
 package io.lynse.objectstore.store;
 
+import io.lynse.memory.MemoryPlan;
 import io.lynse.objectstore.store.ObjectStore.ObjectContent;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
@@ -21,7 +22,11 @@ import java.util.function.Supplier;
  */
 final class UploadBuffers {
 
-    private static final int BUFFERED_MIB_MAX = 32;
+    static final int PARTS_IN_FLIGHT_MAX =
+            MemoryPlan.ofThisProcess().concurrency().uploadPartsMax();
+
+    private static final int BUFFERED_MIB_MAX =
+            PARTS_IN_FLIGHT_MAX * (S3ObjectStore.PART_BYTES >> 20);
 
     private final Semaphore freeMib = new Semaphore(BUFFERED_MIB_MAX, true);
     private final ThreadFactory threads =

@@ -125,8 +125,10 @@ class S3TransportIT {
     }
 
     @Test
-    void fourPartsAreInFlightAndCompleteInOrder() {
-        var fourParts = new Phaser(4);
+    void thePlannedPartsAreInFlightAndCompleteInOrder() {
+        int parts = UploadBuffers.PARTS_IN_FLIGHT_MAX;
+        long fullBytes = (2L * parts - 1) * PART_BYTES;
+        var inFlight = new Phaser(parts);
         var buffered = new AtomicInteger();
         var completion = new CompletableFuture<String>();
         handler =
@@ -134,7 +136,7 @@ class S3TransportIT {
                     String query = exchange.getRequestURI().getQuery();
                     if (query.startsWith("uploads")) reply(exchange, 200, CREATED);
                     else if (query.contains("partNumber")) {
-                        fourParts.arriveAndAwaitAdvance();
+                        inFlight.arriveAndAwaitAdvance();
                         buffered.decrementAndGet();
                         reply(exchange, 200, "");
                     } else {
@@ -146,15 +148,17 @@ class S3TransportIT {
         var part = new byte[PART_BYTES];
         store.put(
                 "key",
-                7L * PART_BYTES + 1,
+                fullBytes + 1,
                 offset -> {
-                    if (offset < 7L * PART_BYTES)
-                        assertThat(buffered.incrementAndGet()).isLessThanOrEqualTo(4);
+                    if (offset < fullBytes)
+                        assertThat(buffered.incrementAndGet()).isLessThanOrEqualTo(parts);
                     return new ByteArrayInputStream(part);
                 });
         assertThat(completion.join())
                 .containsSubsequence(
-                        IntStream.rangeClosed(1, 8).mapToObj(n -> "<PartNumber>" + n).toList());
+                        IntStream.rangeClosed(1, 2 * parts)
+                                .mapToObj(n -> "<PartNumber>" + n)
+                                .toList());
     }
 
     @Test
@@ -173,7 +177,7 @@ class S3TransportIT {
                     "s3://bucket/key",
                     "denied");
             assertThat(requests)
-                    .hasSizeLessThanOrEqualTo(6)
+                    .hasSizeLessThanOrEqualTo(UploadBuffers.PARTS_IN_FLIGHT_MAX + 2)
                     .endsWith("DELETE /bucket/key?uploadId=1");
         }
     }

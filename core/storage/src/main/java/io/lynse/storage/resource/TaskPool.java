@@ -42,8 +42,13 @@ public final class TaskPool implements AutoCloseable {
 
     /** Creates a pool with one low-priority thread. */
     public static TaskPool lowPriority(String name) {
+        return lowPriority(name, 1);
+    }
+
+    /** Creates a pool of low-priority threads, which all have the given name. */
+    public static TaskPool lowPriority(String name, int threads) {
         return new TaskPool(
-                1,
+                threads,
                 Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name(name).factory(),
                 null);
     }

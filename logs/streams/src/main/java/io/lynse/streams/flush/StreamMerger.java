@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -29,14 +29,14 @@ public final class StreamMerger implements AutoCloseable {
     private final long smallBytes;
     private final TaskGroup tasks;
     private final StreamCounters counters;
-    private final AtomicBoolean requested = new AtomicBoolean();
+    // Positive while a task is queued or running. Two tasks would merge the same segments.
+    private final AtomicLong requests = new AtomicLong();
     // Log replay may expire segments whose files are already deleted, so merges wait for it.
     private volatile BooleanSupplier paused = () -> true;
     private volatile Runnable onRewritten = () -> {};
 
     /**
      * @param smallBytes segments with fewer raw bytes are merged
-     * @param tasks must run one task at a time
      */
     public StreamMerger(
             StreamTable table,
@@ -64,7 +64,16 @@ public final class StreamMerger implements AutoCloseable {
 
     /** Looks for due merges in the background. */
     public void request() {
-        if (requested.compareAndSet(false, true)) tasks.execute(this::mergeNext);
+        if (requests.getAndIncrement() == 0) tasks.execute(this::serveRequests);
+    }
+
+    private void serveRequests() {
+        long served = requests.get();
+        try {
+            mergeNext();
+        } finally {
+            if (requests.addAndGet(-served) > 0) tasks.execute(this::serveRequests);
+        }
     }
 
     /** Returns whether the block has no merge ahead. No merge runs while the disk is full. */
@@ -78,7 +87,6 @@ public final class StreamMerger implements AutoCloseable {
     }
 
     private void mergeNext() {
-        requested.set(false);
         if (paused.getAsBoolean()) return;
         List<EventBlock> blocks = table.blocks();
         for (EventBlock block : blocks) {

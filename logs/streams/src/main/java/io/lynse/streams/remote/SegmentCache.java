@@ -2,6 +2,7 @@ package io.lynse.streams.remote;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.storage.disk.DiskBudget;
 
@@ -38,7 +39,8 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SegmentCache.class);
     private static final String SUFFIX = ".cached";
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final int PARALLEL_RANGES = 16;
+    private static final int PARALLEL_RANGES =
+            MemoryPlan.ofThisProcess().concurrency().rangeRequestsMax();
 
     /**
      * The state of the cache, and totals since the process started.
