@@ -57,4 +57,17 @@ public final class GrpcErrors {
             case LynseError.Internal _ -> Status.Code.INTERNAL;
         };
     }
+
+    /**
+     * Describes a failed call for a message. Omits gRPC's internal details of timeouts and
+     * cancellations.
+     */
+    public static String describe(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) return "timed out";
+        Throwable cause = status.getCause();
+        if (cause != null && cause.getMessage() != null) return cause.getMessage();
+        if (status.getCode() == Status.Code.CANCELLED) return "the call was cancelled";
+        if (cause != null) return cause.getClass().getSimpleName();
+        return status.getDescription() == null ? status.getCode().name() : status.getDescription();
+    }
 }

@@ -15,6 +15,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.NodeNames;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
@@ -38,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Monitors one shard group. Executes the actions of its {@link GroupMonitorCore} and publishes the
@@ -67,6 +69,7 @@ final class GroupMonitor {
     private final MonitorContext context;
     private final ExecutorService threads;
     private final GroupMonitorCore core;
+    private final NodeStateChanges nodeChanges;
     private final Executor inbox;
     private final Consumer<GroupStatus> statusListener;
     private final List<MemberImage> dueProbes = new ArrayList<>();
@@ -75,6 +78,7 @@ final class GroupMonitor {
     private boolean formed;
     private boolean hasData;
     private boolean settled;
+    private boolean loggedAsServing;
     // By address: when the first probe failed, for a member that has never responded.
     private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
     // By address: since when a node has responded without being bound.
@@ -96,12 +100,14 @@ final class GroupMonitor {
             MonitorContext context,
             ExecutorService threads,
             GroupMonitorCore core,
+            NodeStateChanges nodeChanges,
             Executor inbox,
             Consumer<GroupStatus> statusListener) {
         this.id = id;
         this.context = context;
         this.threads = threads;
         this.core = core;
+        this.nodeChanges = nodeChanges;
         this.inbox = inbox;
         this.statusListener = statusListener;
     }
@@ -537,13 +543,27 @@ final class GroupMonitor {
                         == (previous == null || previous.fallbackReason().isEmpty())) {
             logTransportChange(status);
         }
-        if (before == status.state()) return;
-        log.atLevel(status.isHealthy() ? Level.INFO : Level.WARN)
-                .addKeyValue("node", status.member().uri())
-                .addKeyValue("state", status.state())
-                .addKeyValue("state_before", before)
-                .addKeyValue("reason", status.reason())
-                .log("node state changed");
+        if (before != status.state()) logStateChange(status);
+    }
+
+    private void logStateChange(NodeStatus status) {
+        ClusterImage image = context.authority().image();
+        String uri = status.member().uri();
+        String node = NodeNames.of(uri, image);
+        Predicate<String> isMember =
+                member ->
+                        image.groups().values().stream()
+                                .anyMatch(group -> hasMember(group, member));
+        Optional<NodeState> before = nodeChanges.record(node, uri, status.state(), isMember);
+        Level level = status.isHealthy() ? Level.INFO : Level.WARN;
+        var event =
+                log.atLevel(before.isPresent() ? level : Level.DEBUG)
+                        .addKeyValue("node", node)
+                        .addKeyValue("group", id)
+                        .addKeyValue("state", status.state())
+                        .addKeyValue("reason", status.reason());
+        if (before.isEmpty()) event.log("member state changed");
+        else event.addKeyValue("state_before", before.get()).log("node state changed");
     }
 
     private static void logTransportChange(NodeStatus status) {
@@ -555,14 +575,16 @@ final class GroupMonitor {
     }
 
     private void publish(GroupStatus status) {
-        boolean before =
-                context.health().group(status.group()).map(GroupStatus::hasPrimary).orElse(false);
         context.health().put(status);
-        if (before == status.hasPrimary()) return;
+        // After every handover, the new primary is briefly without a probe result.
+        if (core.decision() == null || loggedAsServing == status.hasPrimary()) return;
+        loggedAsServing = status.hasPrimary();
         log.atLevel(status.hasPrimary() ? Level.INFO : Level.WARN)
                 .addKeyValue("group", status.group())
                 .addKeyValue("epoch", status.epoch())
-                .addKeyValue("reason", status.reason())
+                .addKeyValue(
+                        "reason",
+                        NodeNames.replaceIds(status.reason(), context.authority().image()))
                 .log(
                         status.hasPrimary()
                                 ? "primary is serving"

@@ -73,7 +73,8 @@ public final class MonitorScheduler implements AutoCloseable {
     private final Map<ShardGroupId, Attempt> reconciled = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Attempt> failures = new ConcurrentHashMap<>();
     private final Set<ShardGroupId> reconciling = ConcurrentHashMap.newKeySet();
-    // Only the scheduler's thread uses this field.
+    // Only the scheduler's thread uses these fields.
+    private final NodeStateChanges nodeChanges = new NodeStateChanges();
     private long nextFullRound = System.nanoTime();
 
     /**
@@ -104,6 +105,7 @@ public final class MonitorScheduler implements AutoCloseable {
                 context,
                 threads,
                 new GroupMonitorCore(settings, breakers),
+                nodeChanges,
                 inbox::add,
                 this::onGroupStatus);
     }

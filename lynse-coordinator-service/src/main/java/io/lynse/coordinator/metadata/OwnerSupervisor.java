@@ -11,6 +11,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.NodeNames;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
@@ -63,6 +64,7 @@ public final class OwnerSupervisor implements AutoCloseable {
     private volatile Map<String, String> machines = Map.of();
     // The last logged status; guarded by changeLock.
     private OwnersStatus loggedStatus = OwnersStatus.UNKNOWN;
+    private boolean wasDegraded;
     // The time of each unresponsive owner's first failed poll; guarded by changeLock.
     private final Map<OwnerState.Owner, Long> unresponsiveSinceNanos = new HashMap<>();
 
@@ -297,7 +299,7 @@ public final class OwnerSupervisor implements AutoCloseable {
                                         .filter(node -> node.grpcAddress().equals(address))
                                         .findFirst()
                                         .orElse(null));
-        logChanges(status);
+        logChanges(status, cluster);
         return new PollResult(current, states, finding);
     }
 
@@ -326,7 +328,11 @@ public final class OwnerSupervisor implements AutoCloseable {
         return durations;
     }
 
-    private void logChanges(OwnersStatus current) {
+    private void logChanges(OwnersStatus current, ClusterImage cluster) {
+        // One missed call is not worth a warning, so a problem must last for two rounds.
+        boolean isUnconfirmed = current.isDegraded() && !wasDegraded;
+        wasDegraded = current.isDegraded();
+        if (isUnconfirmed) return;
         OwnersStatus before = loggedStatus;
         loggedStatus = current;
         if (!current.problems().equals(before.problems())) {
@@ -334,7 +340,10 @@ public final class OwnerSupervisor implements AutoCloseable {
                 log.atWarn()
                         .addKeyValue(
                                 "reasons",
-                                current.problems().stream().map(Problem::message).toList())
+                                current.problems().stream()
+                                        .map(Problem::message)
+                                        .map(message -> NodeNames.replaceIds(message, cluster))
+                                        .toList())
                         .log("cluster metadata is degraded");
             } else {
                 log.atInfo().log("all metadata owners are healthy again");

@@ -34,6 +34,7 @@ final class QuorumMonitor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration NO_QUORUM_POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+    private static final int FAILED_POLLS_TO_LOG = 2;
 
     private final String clusterId;
     private final Supplier<Set<NodeAddress>> nodes;
@@ -43,6 +44,8 @@ final class QuorumMonitor implements AutoCloseable {
     private volatile @Nullable NodeAddress followed;
     private final AtomicBoolean pollRequested = new AtomicBoolean();
     private volatile boolean closed;
+    // Consecutive failures. Only the monitor's thread uses this field.
+    private final Map<NodeAddress, Long> failedPolls = new HashMap<>();
 
     /**
      * Starts polling.
@@ -168,7 +171,7 @@ final class QuorumMonitor implements AutoCloseable {
         logChanges(before, now);
     }
 
-    private static void logChanges(QuorumHealth before, QuorumHealth now) {
+    private void logChanges(QuorumHealth before, QuorumHealth now) {
         if (!now.hasSameOwners(before)) {
             log.atWarn().addKeyValue("owners", now.addresses()).log("metadata owners changed");
         }
@@ -178,20 +181,18 @@ final class QuorumMonitor implements AutoCloseable {
         if (!before.hasQuorum() && now.hasQuorum()) {
             log.atInfo().addKeyValue("owners", now.addresses()).log("metadata quorum restored");
         }
+        failedPolls.keySet().retainAll(now.addresses());
         for (QuorumHealth.Owner owner : now.owners()) {
-            boolean wasHealthy =
-                    before.owners().stream()
-                            .noneMatch(
-                                    known ->
-                                            known.address().equals(owner.address())
-                                                    && !known.isHealthy());
-            if (wasHealthy && !owner.isHealthy()) {
+            long failedBefore = failedPolls.getOrDefault(owner.address(), 0L);
+            long failed = owner.isHealthy() ? 0 : failedBefore + 1;
+            failedPolls.put(owner.address(), failed);
+            if (failed == FAILED_POLLS_TO_LOG) {
                 log.atWarn()
                         .addKeyValue("owner", owner.address())
                         .addKeyValue("reason", owner.error())
                         .log("metadata owner is unhealthy");
             }
-            if (!wasHealthy && owner.isHealthy()) {
+            if (failedBefore >= FAILED_POLLS_TO_LOG && owner.isHealthy()) {
                 log.atInfo()
                         .addKeyValue("owner", owner.address())
                         .log("metadata owner is healthy again");

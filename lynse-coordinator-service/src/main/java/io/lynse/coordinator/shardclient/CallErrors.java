@@ -133,14 +133,7 @@ public final class CallErrors {
             case UnknownHostException _, UnresolvedAddressException _ ->
                     "the host name cannot be resolved";
             case ConnectException _ -> "connection timed out";
-            case null ->
-                    status.getDescription() == null
-                            ? status.getCode().name()
-                            : status.getDescription();
-            default ->
-                    cause.getMessage() == null
-                            ? cause.getClass().getSimpleName()
-                            : cause.getMessage();
+            case null, default -> GrpcErrors.describe(status);
         };
     }
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -37,6 +38,10 @@ public final class InFlightCalls {
 
         InFlight(Call call) {
             this.call = call;
+        }
+
+        void cancel(String reason) {
+            context.cancel(new CancellationException(reason));
         }
     }
 
@@ -74,7 +79,7 @@ public final class InFlightCalls {
         inFlight.add(entry);
         Thread waiting = waiter;
         if (waiting != null) LockSupport.unpark(waiting);
-        try (var _ = query.onCancel(() -> entry.context.cancel(null))) {
+        try (var _ = query.onCancel(() -> entry.cancel("the query was cancelled"))) {
             if (shouldCancel.test(call)) {
                 throw new LynseException(
                         new LynseError.Unavailable(
@@ -123,7 +128,10 @@ public final class InFlightCalls {
     /** Cancels the calls that match. */
     public void cancelIf(Predicate<Call> shouldCancel) {
         for (InFlight entry : inFlight) {
-            if (shouldCancel.test(entry.call)) entry.context.cancel(null);
+            if (shouldCancel.test(entry.call))
+                entry.cancel(
+                        "the coordinator stopped waiting, because a member is unresponsive or the"
+                                + " shard group has changed");
         }
     }
 }

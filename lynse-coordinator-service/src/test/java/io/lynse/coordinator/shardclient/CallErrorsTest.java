@@ -3,6 +3,8 @@ package io.lynse.coordinator.shardclient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Status;
 import io.lynse.coordinator.shardclient.CallErrors.Kind;
 import io.lynse.error.GrpcErrors;
@@ -173,5 +175,16 @@ class CallErrorsTest {
 
     private static ReasonCode codeOf(Status status) {
         return CallErrors.classify(NODE, CallErrors.Kind.READ, status.asRuntimeException()).code();
+    }
+
+    @Test
+    void aCancelledCallDoesNotShowGrpcInternals() {
+        var context = Context.ROOT.withCancellation();
+        context.close();
+        var failure = Contexts.statusFromCancelled(context).asException();
+
+        assertThat(CallErrors.classify(NODE, Kind.READ, failure).message())
+                .contains("cancelled")
+                .doesNotContain("io.grpc");
     }
 }

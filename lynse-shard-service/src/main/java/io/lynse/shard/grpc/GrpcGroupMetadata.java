@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lynse.error.GrpcErrors;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ShardGroupImage;
@@ -145,7 +146,7 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
                     if (failed.getStatus().getCode() == Status.Code.UNAVAILABLE) {
                         channel.resetConnectBackoff();
                     }
-                    lastError = owner + ": " + failed.getStatus();
+                    lastError = owner + ": " + GrpcErrors.describe(failed.getStatus());
                 }
                 if (deadline.passed()) throw new IllegalStateException(lastError);
             }

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.lynse.error.GrpcErrors;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.replica.ReplicationPeers;
@@ -134,7 +135,7 @@ public final class GrpcPeers implements ReplicationPeers, StoreCheck, AutoClosea
         @Override
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
-            events.onClosed(isConnectionRefused(status), reason(status));
+            events.onClosed(isConnectionRefused(status), GrpcErrors.describe(status));
         }
 
         @Override
@@ -146,14 +147,6 @@ public final class GrpcPeers implements ReplicationPeers, StoreCheck, AutoClosea
         private static boolean isConnectionRefused(Status status) {
             return status.getCause() instanceof ConnectException cause
                     && String.valueOf(cause.getMessage()).contains("Connection refused");
-        }
-
-        private static String reason(Status status) {
-            Throwable cause = status.getCause();
-            if (cause != null && cause.getMessage() != null) return cause.getMessage();
-            return status.getDescription() == null
-                    ? status.getCode().name()
-                    : status.getDescription();
         }
     }
 }

@@ -214,10 +214,7 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
             try {
                 return call.get();
             } catch (StatusRuntimeException failed) {
-                String reason =
-                        failed.getStatus().getDescription() == null
-                                ? failed.getStatus().getCode().name()
-                                : failed.getStatus().getDescription();
+                String reason = GrpcErrors.describe(failed.getStatus());
                 throw new LynseException(
                         GrpcErrors.fromGrpc(failed)
                                 .orElse(

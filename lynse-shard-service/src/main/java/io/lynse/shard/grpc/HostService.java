@@ -12,6 +12,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryPool;
@@ -212,7 +213,7 @@ final class HostService extends HostGrpc.HostImplBase {
         } catch (StatusRuntimeException failure) {
             log.atInfo()
                     .addKeyValue("address", address)
-                    .addKeyValue("reason", failure.getMessage())
+                    .addKeyValue("reason", GrpcErrors.describe(failure.getStatus()))
                     .log("cannot connect back to a joining node");
             return "";
         } finally {

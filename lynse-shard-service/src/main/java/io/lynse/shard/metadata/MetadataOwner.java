@@ -9,6 +9,7 @@ import io.lynse.files.DurableFiles;
 import io.lynse.files.PrivateFiles;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.NodeNames;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.NodeId;
@@ -154,12 +155,13 @@ public final class MetadataOwner implements AutoCloseable {
         var properties = settings.properties(directory);
         repairFiles(directory, properties);
         RaftConfigKeys.Rpc.setType(properties, new SharedPortRpc());
+        var history = new ImageHistory(RETAINED_CHANGES);
         var link =
                 new SharedPortRpc.Link(
                         new RaftInbound(),
                         new OwnerChannels(connect, System::nanoTime),
-                        new CommitNotifier());
-        var history = new ImageHistory(RETAINED_CHANGES);
+                        new CommitNotifier(),
+                        text -> NodeNames.replaceIds(text, history.current().image()));
         var pendingProposals = new PendingProposals();
         RaftServer raft =
                 RaftServer.newBuilder()

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.lynse.error.GrpcErrors;
 import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeBlockingStub;
 import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeStub;
@@ -58,12 +59,14 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     private final SharedPortRpc.Link link;
     private final RaftServer server;
     private final long timeoutMillis;
+    private final PeerFailures failures;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
     RaftOutbound(SharedPortRpc type, SharedPortRpc.Link link, RaftServer server) {
         this.type = type;
         this.link = link;
         this.server = server;
+        this.failures = new PeerFailures(link.nodeNames());
         this.timeoutMillis =
                 RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
                         .toLong(TimeUnit.MILLISECONDS);
@@ -182,8 +185,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     private ManagedChannel channelTo(RaftRpcRequestProto header) throws IOException {
         String address = addresses.get(RaftPeerId.valueOf(header.getReplyId()));
         if (address == null) {
-            throw new Unreachable(
-                    "no address is known for metadata owner " + header.getReplyId().toStringUtf8());
+            throw unreachable(header, "the address of the metadata owner is unknown");
         }
         return link.channels().channelTo(address);
     }
@@ -200,9 +202,11 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
             var stub =
                     RaftExchangeGrpc.newBlockingStub(channel)
                             .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
-            return SharedPortRpc.unwrap(parser, method.apply(stub, SharedPortRpc.wrap(request)));
+            RaftMessage reply = method.apply(stub, SharedPortRpc.wrap(request));
+            failures.onSuccess(header.getReplyId().toStringUtf8());
+            return SharedPortRpc.unwrap(parser, reply);
         } catch (StatusRuntimeException failed) {
-            throw failure(channel, failed);
+            throw failure(header, channel, failed);
         }
     }
 
@@ -224,6 +228,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 new StreamObserver<>() {
                     @Override
                     public void onNext(RaftMessage reply) {
+                        failures.onSuccess(header.getReplyId().toStringUtf8());
                         try {
                             future.complete(SharedPortRpc.unwrap(parser, reply));
                         } catch (InvalidProtocolBufferException malformed) {
@@ -235,7 +240,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                     public void onError(Throwable failed) {
                         future.completeExceptionally(
                                 failed instanceof StatusRuntimeException status
-                                        ? failure(channel, status)
+                                        ? failure(header, channel, status)
                                         : failed);
                     }
 
@@ -250,7 +255,8 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
      * any other IOException. The channel's backoff is reset, because it could otherwise delay
      * reconnecting to a restarted owner by up to two minutes.
      */
-    private static IOException failure(ManagedChannel channel, StatusRuntimeException failed) {
+    private IOException failure(
+            RaftRpcRequestProto header, ManagedChannel channel, StatusRuntimeException failed) {
         if (failed.getCause() instanceof InterruptedException
                 || Thread.currentThread().isInterrupted()) {
             var interrupted = new InterruptedIOException(failed.getMessage());
@@ -259,19 +265,16 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         }
         Status status = failed.getStatus();
         if (status.getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
-        Throwable cause = status.getCause();
-        return new Unreachable(
-                status.getCode()
-                        + " "
-                        + status.getDescription()
-                        + (cause == null ? "" : ", " + cause.getMessage()));
+        return unreachable(header, GrpcErrors.describe(status));
     }
 
-    /**
-     * Has no stack trace, because the log appender logs every tenth failure: four times a second
-     * for each owner that is down.
-     */
-    private static final class Unreachable extends IOException {
+    private Unreachable unreachable(RaftRpcRequestProto header, String reason) {
+        failures.onFailure(header.getReplyId().toStringUtf8(), reason);
+        return new Unreachable(reason);
+    }
+
+    /** Has no stack trace, because the log appender retries 40 times a second. */
+    static final class Unreachable extends IOException {
         Unreachable(String message) {
             super(message);
         }

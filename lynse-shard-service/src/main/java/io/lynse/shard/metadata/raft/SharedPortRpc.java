@@ -17,6 +17,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
+import java.util.function.UnaryOperator;
+
 /**
  * An Apache Ratis transport that shares the node's existing gRPC server. {@link RaftInbound} is a
  * service of that server, and {@link RaftOutbound} calls through {@link OwnerChannels}. Ratis
@@ -30,8 +32,13 @@ public final class SharedPortRpc implements RpcType {
      * The node's objects that the transport needs.
      *
      * @param channels closed by the node after Raft has stopped
+     * @param nodeNames replaces the node ids in a text with names, for the log
      */
-    public record Link(RaftInbound inbound, OwnerChannels channels, CommitNotifier commitNotifier) {
+    public record Link(
+            RaftInbound inbound,
+            OwnerChannels channels,
+            CommitNotifier commitNotifier,
+            UnaryOperator<String> nodeNames) {
         public Parameters asParameters() {
             var parameters = new Parameters();
             parameters.put(LINK, this, Link.class);
@@ -47,6 +54,7 @@ public final class SharedPortRpc implements RpcType {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
         Link link = parameters.getNonNull(LINK, Link.class);
+        RaftLogFilter.install(link.nodeNames());
         return new ServerFactory() {
             @Override
             public RpcType getRpcType() {

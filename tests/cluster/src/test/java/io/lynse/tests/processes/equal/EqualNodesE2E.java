@@ -108,10 +108,26 @@ class EqualNodesE2E {
                     () -> {
                         for (Node node : nodes) {
                             node.stop();
+                            assertReadableLog(node);
                             awaitHealthy(node.start().awaitReady(), 3);
                         }
                     });
         }
+        nodes.forEach(EqualNodesE2E::assertReadableLog);
+    }
+
+    private static void assertReadableLog(Node node) {
+        List<String> lines = node.output().lines().toList();
+        assertThat(lines)
+                .noneMatch(
+                        line ->
+                                line.contains("\"stack_trace\"")
+                                        || line.contains("io.grpc.Context"));
+        assertThat(lines)
+                .filteredOn(line -> line.contains("node state changed"))
+                .isNotEmpty()
+                .noneMatch(
+                        line -> line.contains("\"suspect\"") || line.contains("\"node\":\"grpc"));
     }
 
     @Test
