@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -29,7 +28,9 @@ public final class GrpcResponses {
 
     /** Sends the message of a successful call, uncompressed. */
     public static void send(HttpServletResponse response, MessageLite message) throws IOException {
-        start(response, OK);
+        response.setStatus(200);
+        setCommonHeaders(response);
+        response.setTrailerFields(() -> OK);
         OutputStream body = response.getOutputStream();
         body.write(
                 ByteBuffer.allocate(GrpcRequests.PREFIX_BYTES)
@@ -39,33 +40,33 @@ public final class GrpcResponses {
     }
 
     /**
-     * Ends a failed call.
+     * Ends a failed call with a single header block, which gRPC calls Trailers-Only. Clients look
+     * for {@code retry-after} in the trailers, and Tomcat removes it from trailers that are sent
+     * separately.
      *
      * @param status the status that the error has in HTTP
      * @param code the code that the error has in HTTP
      */
     public static void sendError(
             HttpServletResponse response, int status, String code, String message) {
-        var trailers = new HashMap<String, String>();
-        trailers.put(STATUS, Integer.toString(toGrpc(status, code).value()));
-        trailers.put("grpc-message", encode(message));
-        String retryAfter = response.getHeader("Retry-After");
-        if (retryAfter != null) trailers.put("retry-after", retryAfter);
-        start(response, trailers);
+        response.setTrailerFields(null);
+        response.setHeader(STATUS, Integer.toString(toGrpc(status, code).value()));
+        response.setHeader("grpc-message", encode(message));
+        setCommonHeaders(response);
+        // Only a status without a body ends the stream with the headers. GrpcProtocol sends 200.
+        response.setStatus(HttpServletResponse.SC_NO_CONTENT);
     }
 
     /** Returns the status code with which a call has ended, or UNKNOWN if it has none. */
     public static int statusCode(HttpServletResponse response) {
         Supplier<Map<String, String>> trailers = response.getTrailerFields();
-        String code = trailers == null ? null : trailers.get().get(STATUS);
+        String code = trailers == null ? response.getHeader(STATUS) : trailers.get().get(STATUS);
         return code == null ? Status.Code.UNKNOWN.value() : Integer.parseInt(code);
     }
 
-    private static void start(HttpServletResponse response, Map<String, String> trailers) {
-        response.setStatus(200);
+    private static void setCommonHeaders(HttpServletResponse response) {
         response.setContentType(GrpcRequests.CONTENT_TYPE);
         response.setHeader("grpc-accept-encoding", "identity,gzip,zstd");
-        response.setTrailerFields(() -> trailers);
     }
 
     static Status.Code toGrpc(int status, String code) {

@@ -7,9 +7,11 @@ import jakarta.servlet.ServletConnection;
 
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Request;
+import org.apache.coyote.Response;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.coyote.http2.Http2AsyncUpgradeHandler;
 import org.apache.coyote.http2.Http2Protocol;
+import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,20 @@ final class GrpcProtocol extends Http2Protocol {
             SocketWrapperBase<?> socket, Adapter adapter, @Nullable Request upgraded) {
         return new Connection(
                 this, new UnfinishedCalls(adapter, buffers, 2L * WINDOW_BYTES), upgraded, socket);
+    }
+
+    /**
+     * Gives a Trailers-Only response the status 200 that gRPC requires. Its handler has set 204, so
+     * that the headers end the stream. This method is the only hook between Tomcat's reading of the
+     * status and its writing of the headers.
+     */
+    @Override
+    public boolean useCompression(Request request, Response response) {
+        MimeHeaders headers = response.getMimeHeaders();
+        if (headers.getValue("grpc-status") == null) return super.useCompression(request, response);
+        headers.setValue(":status").setString("200");
+        headers.setValue("content-type").setString(response.getContentType());
+        return false;
     }
 
     /**
