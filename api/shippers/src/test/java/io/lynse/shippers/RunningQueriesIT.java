@@ -60,6 +60,7 @@ import java.util.zip.GZIPOutputStream;
 class RunningQueriesIT {
 
     private static final String QUERIES = "/api/v1/cluster/queries";
+    private static final String USAGE = "/api/v1/cluster/usage";
     private static final String QUERY = "/api/v1/query?q=x";
     private static final String KEYS =
             """
@@ -69,6 +70,8 @@ class RunningQueriesIT {
             single  read        single-0123456789abcdef concurrent_queries=1
             slow    read        slow-0123456789abcdef   requests_per_second=1
             plain   write       plain-0123456789abcdef  ingest_bytes_per_second=1 streams=*
+            team    admin       team-0123456789abcdef   streams=* concurrent_queries=1
+            free    write       free-0123456789abcdef
             gzip    write       gzip-0123456789abcdef   ingest_bytes_per_second=1kb
             """;
 
@@ -149,7 +152,8 @@ class RunningQueriesIT {
         assertThat(query.get("route").asString()).isEqualTo("/api/v1/query");
         assertThat(query.get("query").asString()).isEqualTo("x | stats count");
         assertThat(query.get("state").asString()).isEqualTo("running");
-        assertError(send("light", "GET", QUERIES, ""), 403, "FORBIDDEN");
+        assertThat(data(send("light", "GET", QUERIES, "")).get("queries")).isEmpty();
+        assertError(send("plain", "GET", QUERIES, ""), 403, "FORBIDDEN");
         String id = query.get("id").asString();
         assertError(
                 send("ops", "DELETE", QUERIES + "/" + id + "?dry_run=true", ""),
@@ -163,6 +167,49 @@ class RunningQueriesIT {
                 .containsEntry("query", "x | stats count")
                 .containsEntry("key", "heavy");
         assertError(send("ops", "DELETE", QUERIES + "/" + id, ""), 404, "NOT_FOUND");
+    }
+
+    @Test
+    void aLimitedKeyAtItsQuotaSeesAndCancelsOnlyItsOwnQueries() {
+        hang("team");
+        var response = sendLater("team", QUERY);
+        String own = awaitDescribedQuery().get("id").asString();
+        var tail = sendLater("light", "/api/v1/tail?q=x");
+        awaitQueries(2);
+        String other = QUERIES + "/" + queries().at("/1/id").asString();
+        try {
+            assertThat(data(send("team", "GET", QUERIES, "")).findValuesAsString("id"))
+                    .containsExactly(own);
+            assertError(send("team", "DELETE", other, ""), 404, "NOT_FOUND");
+            assertError(send("team", "DELETE", other + "?local=true", ""), 404, "NOT_FOUND");
+            HttpRequest asOperator =
+                    request("team", QUERIES + "?local=true")
+                            .header("X-Lynse-Caller", "ADMIN 127.0.0.1 ops")
+                            .build();
+            assertError(server.http.send(asOperator), 403, "FORBIDDEN");
+            data(send("team", "DELETE", QUERIES + "/" + own, ""));
+
+            assertError(response.join(), 499, "QUERY_CANCELLED");
+            assertThat(tail).isNotDone();
+        } finally {
+            send("ops", "DELETE", other, "");
+        }
+    }
+
+    @Test
+    void aKeyWithoutQuotasIsCountedAndSeesOnlyItsOwnUsage() {
+        data(send("free", "POST", "/api/v1/ingest/raw", "12345"));
+        send("free", "POST", "/services/collector/raw", "123");
+
+        assertThat(metrics())
+                .contains(
+                        "lynse_key_requests_total{key=\"free\"} 2.0",
+                        "lynse_key_ingest_bytes_total{key=\"free\"} 8.0");
+        JsonNode usage = data(send("free", "GET", USAGE, ""));
+        assertThat(usage.findValuesAsString("key")).containsExactly("free");
+        assertThat(usage.at("/usage/0/ingest_bytes").asLong()).isEqualTo(8);
+        assertThat(data(send("ops", "GET", USAGE, "")).findValuesAsString("key"))
+                .contains("free", "ops");
     }
 
     @ParameterizedTest
@@ -306,6 +353,10 @@ class RunningQueriesIT {
         assertOverQuota(send("single", "GET", QUERY, ""));
         assertOverQuota(send("single", "GET", "/loki/api/v1/labels", ""));
         assertOverQuota(send("single", "POST", "/search", "{}"));
+        assertThat(metrics())
+                .contains(
+                        "lynse_key_active_queries{key=\"single\"} 1.0",
+                        refusals("single", "concurrent_queries", 3));
 
         shardResumes.complete(true);
         data(first.join());
@@ -344,6 +395,7 @@ class RunningQueriesIT {
                     .isBetween(4000L, 5006L);
         }
 
+        assertThat(metrics()).contains(refusals("plain", "ingest_bytes_per_second", 6));
         assertThat(data(send("ops", "GET", "/api/v1/query?q=first", "")).get("events")).hasSize(1);
         assertThat(data(send("ops", "GET", "/api/v1/query?q=second", "")).get("events")).isEmpty();
     }
@@ -364,6 +416,19 @@ class RunningQueriesIT {
 
         assertThat(server.http.send(request).headers().firstValueAsLong("Retry-After").orElse(0))
                 .isGreaterThan(100);
+        assertThat(metrics()).contains("lynse_key_ingest_bytes_total{key=\"gzip\"} 500000.0");
+    }
+
+    private List<String> metrics() {
+        return TestServer.text(send("ops", "GET", "/metrics", ""))
+                .lines()
+                .filter(line -> line.startsWith("lynse_key_"))
+                .toList();
+    }
+
+    private static String refusals(String key, String quota, int count) {
+        return "lynse_key_refused_requests_total{key=\"%s\",quota=\"%s\"} %d.0"
+                .formatted(key, quota, count);
     }
 
     private static void assertOverQuota(HttpResponse<byte[]> response) {

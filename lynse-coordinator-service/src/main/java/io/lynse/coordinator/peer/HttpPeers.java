@@ -154,8 +154,9 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
     }
 
     /** Sends a request without a body. The result fails if it takes too long or is too large. */
-    CompletableFuture<HttpResponse<byte[]>> call(String method, String url, int bytesMax) {
-        return call(method, url, bytesMax, RESPONSE_TIMEOUT);
+    CompletableFuture<HttpResponse<byte[]>> call(
+            String method, String url, int bytesMax, String... headers) {
+        return call(method, url, bytesMax, RESPONSE_TIMEOUT, headers);
     }
 
     /**
@@ -176,12 +177,12 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
     }
 
     private CompletableFuture<HttpResponse<byte[]>> call(
-            String method, String url, int bytesMax, Duration timeout) {
+            String method, String url, int bytesMax, Duration timeout, String... headers) {
         return CompletableFuture.completedFuture(url)
                 .thenCompose(
                         _ ->
                                 client.sendAsync(
-                                        request(url)
+                                        request(url, headers)
                                                 .timeout(timeout)
                                                 .method(method, HttpRequest.BodyPublishers.noBody())
                                                 .build(),
@@ -190,11 +191,12 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private HttpRequest.Builder request(String url) {
+    private HttpRequest.Builder request(String url, String... headers) {
         var request =
                 HttpRequest.newBuilder(URI.create(url))
                         .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json");
+        if (headers.length > 0) request.headers(headers);
         if (keys.api() != null) request.header("Authorization", "Bearer " + keys.api());
         if (keys.shard().own() != null) request.header(CoordinatorKeys.HEADER, keys.shard().own());
         return request;

@@ -9,8 +9,10 @@ import io.lynse.files.FileDescriptors;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
 import io.lynse.http.auth.CredentialFiles;
+import io.lynse.http.auth.KeyController;
 import io.lynse.http.auth.KeysFile;
 import io.lynse.http.auth.QuotaFilter;
+import io.lynse.http.auth.UsageRegistry;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
 import io.lynse.http.health.ListenerFailures;
@@ -101,6 +103,7 @@ import java.util.function.Supplier;
     ListenerFailures.class,
     LogRoutes.class,
     SnapshotRoutes.class,
+    KeyController.class,
     RunningQueryBeans.class,
     TlsBeans.class,
     ServiceController.class
@@ -338,8 +341,13 @@ public class HttpApi {
     }
 
     @Bean
-    FilterRegistrationBean<QuotaFilter> quotaFilter() {
-        return registered(new QuotaFilter(), 6);
+    UsageRegistry usageRegistry(MeterRegistry meters) {
+        return new UsageRegistry(meters, Map::of);
+    }
+
+    @Bean
+    FilterRegistrationBean<QuotaFilter> quotaFilter(UsageRegistry usage) {
+        return registered(new QuotaFilter(usage), 6);
     }
 
     @Bean

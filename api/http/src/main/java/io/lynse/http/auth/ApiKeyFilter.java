@@ -112,7 +112,9 @@ public final class ApiKeyFilter implements Filter {
         } finally {
             // A request that matches no route is not an admin action.
             boolean admin =
-                    caller.usedAdmin() || (normalized.declared() && required == Access.ADMIN);
+                    caller.usedAdmin()
+                            || route.has(Trait.AUDITED)
+                            || (normalized.declared() && required == Access.ADMIN);
             if (status == 401 || status == 403) {
                 audit.denied(caller, action(in), status);
             } else if (admin && !caller.isAudited() && !route.has(Trait.UNAUDITED)) {

@@ -31,6 +31,16 @@ public final class Caller {
         return CURRENT.get().grant.allows(Access.ADMIN);
     }
 
+    /** Returns whether the caller may see the queries and the usage of other keys. */
+    public static boolean isOperator() {
+        return isAdmin() && !scope().isLimited();
+    }
+
+    /** Returns whether the caller's key has a role. */
+    static boolean has(Access role) {
+        return CURRENT.get().grant.allows(role);
+    }
+
     /**
      * Returns the data that the caller's key can reach.
      *
@@ -114,6 +124,18 @@ public final class Caller {
         String text = roles + " " + caller.address + " " + caller.grant.name();
         // An older release would ignore the scope, but it rejects a text without spaces.
         return scope().isLimited() ? (text + " " + scope().text()).replace(' ', ';') : text;
+    }
+
+    /**
+     * Returns a {@link #delegation} that fits into a header. It keeps only the name, the address
+     * and {@link #isOperator}, so it must not be used for a route that reads data.
+     */
+    public static String identityDelegation() {
+        return (isOperator() ? Access.ADMIN : Access.ANY).name()
+                + " "
+                + address()
+                + " "
+                + keyName();
     }
 
     /**

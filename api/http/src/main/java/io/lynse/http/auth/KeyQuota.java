@@ -26,7 +26,7 @@ public record KeyQuota(Map<Kind, Long> limits) {
         INGEST_BYTES_PER_SECOND;
 
         /** Returns the name in the keys file and in metrics. */
-        String label() {
+        public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
 
@@ -80,7 +80,7 @@ public record KeyQuota(Map<Kind, Long> limits) {
     }
 
     /** Returns the error for a request beyond this quota. */
-    public HttpRejection refusal(String keyName, Kind kind, Duration retryAfter) {
+    HttpRejection refusal(String keyName, Kind kind, Duration retryAfter) {
         return new HttpRejection(
                 429,
                 "quota_exceeded",

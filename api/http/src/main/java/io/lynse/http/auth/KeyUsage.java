@@ -1,48 +1,120 @@
 package io.lynse.http.auth;
 
+import static io.lynse.http.auth.KeyQuota.Kind.CONCURRENT_QUERIES;
 import static io.lynse.http.auth.KeyQuota.Kind.INGEST_BYTES_PER_SECOND;
 import static io.lynse.http.auth.KeyQuota.Kind.REQUESTS_PER_SECOND;
 
+import io.lynse.http.error.HttpRejection;
+
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/** The recent requests and ingested bytes of one key on this process. Thread-safe. */
-final class KeyUsage {
+/** Counts the load of one key on this process, and enforces its quotas. Thread-safe. */
+public final class KeyUsage {
+    private static final int FREE_REQUESTS_PER_SECOND = 10;
+
+    private final LongAdder requestsTotal = new LongAdder();
+    private final LongAdder ingestBytesTotal = new LongAdder();
+    private final AtomicLongArray refusals = new AtomicLongArray(KeyQuota.Kind.values().length);
+    private final AtomicInteger activeQueries = new AtomicInteger();
     private final String keyName;
     private final LongSupplier nanoClock;
     private final TokenBucket requests;
     private final TokenBucket ingestBytes;
+    private final TokenBucket freeRequests;
 
     KeyUsage(String keyName, LongSupplier nanoClock) {
         this.keyName = keyName;
         this.nanoClock = nanoClock;
         requests = new TokenBucket(nanoClock.getAsLong());
+        freeRequests = new TokenBucket(nanoClock.getAsLong());
         ingestBytes = new TokenBucket(nanoClock.getAsLong());
     }
 
     /**
-     * Charges a request. A refused request costs nothing.
+     * Counts and charges a request. A refused request uses no quota. A key without quotas takes no
+     * lock.
      *
      * @param ingests whether the request's body counts as ingest
      * @param bodyBytes the declared length of the body, or 0
-     * @throws io.lynse.http.error.HttpRejection with status 429 if a quota is used up
+     * @throws HttpRejection with status 429 if a quota is used up
      */
-    synchronized void admit(KeyQuota quota, boolean ingests, long bodyBytes) {
+    void admit(KeyQuota quota, boolean ingests, long bodyBytes) {
+        requestsTotal.increment();
+        if (!quota.limits().isEmpty()) charge(quota, ingests, bodyBytes);
+        if (ingests) ingestBytesTotal.add(bodyBytes);
+    }
+
+    private synchronized void charge(KeyQuota quota, boolean ingests, long bodyBytes) {
         require(quota, REQUESTS_PER_SECOND, requests);
-        if (ingests) {
+        if (ingests && quota.limits().containsKey(INGEST_BYTES_PER_SECOND)) {
             require(quota, INGEST_BYTES_PER_SECOND, ingestBytes);
             ingestBytes.take(bodyBytes);
         }
         requests.take(1);
     }
 
-    /** Charges the bytes of an admitted body beyond its declared length. */
-    synchronized void addIngestBytes(long bytes) {
-        ingestBytes.take(bytes);
+    /**
+     * Returns whether a request to a load control route is within the allowance beside the quota.
+     */
+    synchronized boolean tryAdmitFree() {
+        if (freeRequests.delay(FREE_REQUESTS_PER_SECOND, nanoClock.getAsLong()).isPositive())
+            return false;
+        freeRequests.take(1);
+        return true;
+    }
+
+    /** Counts and charges the bytes of an admitted body that has no declared length. */
+    void addIngestBytes(KeyQuota quota, long bytes) {
+        ingestBytesTotal.add(bytes);
+        if (!quota.limits().containsKey(INGEST_BYTES_PER_SECOND)) return;
+        synchronized (this) {
+            ingestBytes.take(bytes);
+        }
+    }
+
+    /**
+     * Counts a query until {@link #endQuery}.
+     *
+     * @throws HttpRejection with status 429 if the key is at its quota
+     */
+    public void beginQuery(KeyQuota quota) {
+        long limit = quota.limit(CONCURRENT_QUERIES);
+        if (activeQueries.getAndUpdate(now -> now < limit ? now + 1 : now) >= limit)
+            throw refuse(quota, CONCURRENT_QUERIES, Duration.ofSeconds(1));
+    }
+
+    public void endQuery() {
+        activeQueries.decrementAndGet();
+    }
+
+    /** Returns the number of requests, including the refused ones. */
+    public long requests() {
+        return requestsTotal.sum();
+    }
+
+    public long ingestBytes() {
+        return ingestBytesTotal.sum();
+    }
+
+    public long activeQueries() {
+        return activeQueries.get();
+    }
+
+    public long refusals(KeyQuota.Kind kind) {
+        return refusals.get(kind.ordinal());
     }
 
     private void require(KeyQuota quota, KeyQuota.Kind kind, TokenBucket bucket) {
         Duration delay = bucket.delay(quota.limit(kind), nanoClock.getAsLong());
-        if (delay.isPositive()) throw quota.refusal(keyName, kind, delay);
+        if (delay.isPositive()) throw refuse(quota, kind, delay);
+    }
+
+    private HttpRejection refuse(KeyQuota quota, KeyQuota.Kind kind, Duration retryAfter) {
+        refusals.incrementAndGet(kind.ordinal());
+        return quota.refusal(keyName, kind, retryAfter);
     }
 }

@@ -5,6 +5,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.limit.CountedRequest;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RouteMatch;
+import io.lynse.http.routetable.Trait;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -15,58 +16,65 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import java.io.IOException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 
 /**
- * Enforces the quotas of requests and ingest bytes per second. A request is refused before its body
- * is read, so it writes nothing. The query registry enforces the quota of concurrent queries.
+ * Counts the usage of each key, and enforces the quotas of requests and ingest bytes per second. A
+ * request is refused before its body is read, so it writes nothing. The query registry enforces the
+ * quota of concurrent queries.
  */
 public final class QuotaFilter implements Filter {
 
-    private final Map<String, KeyUsage> usageByKey = new ConcurrentHashMap<>();
+    private final UsageRegistry registry;
+
+    public QuotaFilter(UsageRegistry registry) {
+        this.registry = registry;
+    }
 
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        KeyQuota quota = Caller.quota();
-        if (quota.limits().isEmpty() || RouteMatch.of(request).access() == Access.PUBLIC) {
+        RouteMatch route = RouteMatch.of(request);
+        if (isExempt(route)) {
             chain.doFilter(request, response);
             return;
         }
         var in = (HttpServletRequest) request;
-        KeyUsage usage =
-                usageByKey.computeIfAbsent(
-                        Caller.keyName(), name -> new KeyUsage(name, System::nanoTime));
-        boolean ingests =
-                RouteMatch.of(in).access() == Access.WRITE
-                        && quota.limits().containsKey(KeyQuota.Kind.INGEST_BYTES_PER_SECOND);
-        long declared = Math.max(0, in.getContentLengthLong());
+        KeyQuota quota = Caller.quota();
+        KeyUsage usage = registry.of(Caller.keyName());
+        boolean ingests = route.access() == Access.WRITE;
+        long declared = in.getContentLengthLong();
         try {
-            usage.admit(quota, ingests, declared);
+            usage.admit(quota, ingests, Math.max(0, declared));
         } catch (HttpRejection overQuota) {
             HttpErrors.write(in, (HttpServletResponse) response, overQuota);
             return;
         }
+        boolean countsReads = ingests && declared < 0;
         chain.doFilter(
-                ingests ? new CountedRequest(in, new Excess(usage, declared)) : in, response);
+                countsReads ? new CountedRequest(in, new BodyCharge(usage, quota)) : in, response);
     }
 
-    /** Charges what a chunked or decompressed body has beyond its declared length. */
-    private static final class Excess implements LongConsumer {
+    private boolean isExempt(RouteMatch route) {
+        return route.access() == Access.PUBLIC
+                || route.access() == Access.NODE
+                || (route.has(Trait.LOAD_CONTROL) && registry.of(Caller.keyName()).tryAdmitFree());
+    }
+
+    /** Charges a chunked or decompressed body while it is read. */
+    private static final class BodyCharge implements LongConsumer {
         private final KeyUsage usage;
+        private final KeyQuota quota;
         private long charged;
 
-        Excess(KeyUsage usage, long charged) {
+        BodyCharge(KeyUsage usage, KeyQuota quota) {
             this.usage = usage;
-            this.charged = charged;
+            this.quota = quota;
         }
 
         @Override
         public void accept(long bytesRead) {
-            if (bytesRead <= charged) return;
-            usage.addIngestBytes(bytesRead - charged);
+            usage.addIngestBytes(quota, bytesRead - charged);
             charged = bytesRead;
         }
     }

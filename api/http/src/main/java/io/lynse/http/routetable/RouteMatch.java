@@ -27,6 +27,7 @@ public record RouteMatch(String path, boolean declared, Access access, Set<Trait
 
     /** Returns whether the route reads stored data, and not only the state of the cluster. */
     public boolean isQuery() {
+        if (has(Trait.LOAD_CONTROL)) return false;
         return (access == Access.READ && has(Trait.SCOPED)) || has(Trait.COUNTS_AS_LOG_QUERY);
     }
 }

@@ -50,6 +50,13 @@ public enum Trait {
     /** The key may also be sent as {@code Authorization: Splunk KEY}. */
     SPLUNK_TOKEN,
 
+    /** A request is audited although the route does not require {@code admin}. */
+    AUDITED,
+    /**
+     * The route shows or ends the load of a key, so it must work while the key is at a quota. A
+     * request is not a query, and a few per second do not count as usage.
+     */
+    LOAD_CONTROL,
     /** A successful request is not audited, because it changes nothing and the console polls it. */
     UNAUDITED,
 

@@ -21,17 +21,14 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Lists the running queries of the cluster, and cancels one. */
+/** Lists the running queries of the cluster that the {@link Viewer} sees, and cancels one. */
 @RestController
 public final class QueryListController {
 
     public static final String PATH = "/api/v1/cluster/queries";
 
-    /** The query string that restricts a request to the process that receives it. */
-    public static final String LOCAL = "local=true";
-
     /** The list has the oldest queries of each process up to this number. */
-    private static final int QUERIES_MAX = 500;
+    public static final int QUERIES_MAX = 500;
 
     private static final Pattern ID = Pattern.compile("qry_[0-9a-f]{16}");
 
@@ -44,13 +41,18 @@ public final class QueryListController {
     }
 
     @GetMapping(PATH)
-    @RoutePolicy(access = Access.ADMIN, traits = Trait.UNAUDITED)
+    @RoutePolicy(
+            access = Access.READ,
+            traits = {Trait.SCOPED, Trait.LOAD_CONTROL})
     Map<String, Object> list(HttpServletRequest request) {
-        QueryPeers.Replies<Map<String, Object>> others = reach(request).list();
+        Viewer viewer = Viewer.resolve(request);
+        QueryPeers.Replies<Map<String, Object>> others =
+                peers.get().select(request.getQueryString()).list(viewer);
         // Two addresses can lead to one process.
         var byId = new LinkedHashMap<@Nullable Object, Map<String, Object>>();
         others.values().forEach(query -> byId.put(query.get("id"), query));
         registry.queries().stream()
+                .filter(query -> viewer.sees(query.key()))
                 .sorted(Comparator.comparingLong(RunningQuery::startNanos))
                 .limit(QUERIES_MAX)
                 .forEach(query -> byId.put(query.id(), toJson(query)));
@@ -63,13 +65,16 @@ public final class QueryListController {
     }
 
     @DeleteMapping("/api/v1/cluster/queries/{id}")
-    @RoutePolicy(access = Access.ADMIN)
+    @RoutePolicy(
+            access = Access.READ,
+            traits = {Trait.SCOPED, Trait.LOAD_CONTROL, Trait.AUDITED})
     Map<String, Object> cancel(@PathVariable String id, HttpServletRequest request) {
-        QueryPeers reached = reach(request);
+        Viewer viewer = Viewer.resolve(request);
+        QueryPeers reached = peers.get().select(request.getQueryString());
         if (!ID.matcher(id).matches())
             throw LogErrors.validation("id must be qry_ and 16 hexadecimal digits, as in the list");
-        if (registry.cancel(id)) return cancelled(id, reached.self());
-        QueryPeers.Replies<String> others = reached.cancel(id);
+        if (registry.cancel(id, viewer)) return cancelled(id, reached.self());
+        QueryPeers.Replies<String> others = reached.cancel(id, viewer);
         if (!others.values().isEmpty()) return cancelled(id, others.values().getFirst());
         if (others.unreachable().isEmpty())
             throw new HttpRejection(
@@ -79,16 +84,6 @@ public final class QueryListController {
                 "NODES_UNREACHABLE",
                 "No reachable node runs the query %s. These nodes did not respond: %s."
                         .formatted(id, String.join(", ", others.unreachable())));
-    }
-
-    private QueryPeers reach(HttpServletRequest request) {
-        return switch (request.getQueryString()) {
-            case null -> peers.get();
-            case "", "local=false" -> peers.get();
-            case LOCAL -> peers.get()::self;
-            default ->
-                    throw LogErrors.validation("the only parameter is local, with true or false");
-        };
     }
 
     private static Map<String, Object> cancelled(String id, String node) {

@@ -2,12 +2,13 @@ package io.lynse.http.running;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.auth.KeyQuota;
+import io.lynse.http.auth.KeyUsage;
+import io.lynse.http.auth.UsageRegistry;
 import io.lynse.model.QueryControl;
 import io.lynse.task.PeriodicTask;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,12 +30,18 @@ public final class QueryRegistry implements AutoCloseable {
 
     private static final LynseError CANCELLED =
             new LynseError.DeadlineExceeded("An operator cancelled the query.");
+    private static final LynseError CANCELLED_BY_OWNER =
+            new LynseError.DeadlineExceeded("A user of the same API key cancelled the query.");
 
     private final Set<RunningQuery> running = ConcurrentHashMap.newKeySet();
-    private final Map<String, AtomicInteger> countsByKey = new ConcurrentHashMap<>();
+    private final UsageRegistry usageByKey;
     private final AtomicInteger emptyChecks = new AtomicInteger();
     private final PeriodicTask monitor =
             new PeriodicTask("lynse-query-monitor", this::nextPause, this::cancelAbandoned);
+
+    QueryRegistry(UsageRegistry usageByKey) {
+        this.usageByKey = usageByKey;
+    }
 
     public void start() {
         monitor.start();
@@ -47,11 +54,8 @@ public final class QueryRegistry implements AutoCloseable {
      */
     RunningQuery register(
             String key, KeyQuota quota, String address, String route, BooleanSupplier clientLeft) {
-        // Queries are counted without a quota too, because the keys file can add one at any time.
-        AtomicInteger count = countsByKey.computeIfAbsent(key, _ -> new AtomicInteger());
-        long limit = quota.limit(KeyQuota.Kind.CONCURRENT_QUERIES);
-        if (count.getAndUpdate(now -> now < limit ? now + 1 : now) >= limit)
-            throw quota.refusal(key, KeyQuota.Kind.CONCURRENT_QUERIES, Duration.ofSeconds(1));
+        KeyUsage usage = usageByKey.of(key);
+        usage.beginQuery(quota);
         var query =
                 new RunningQuery(
                         key,
@@ -60,7 +64,7 @@ public final class QueryRegistry implements AutoCloseable {
                         clientLeft,
                         ended -> {
                             running.remove(ended);
-                            count.decrementAndGet();
+                            usage.endQuery();
                         });
         running.add(query);
         if (emptyChecks.getAndSet(0) >= EMPTY_CHECKS_BEFORE_IDLE) monitor.wake();
@@ -92,11 +96,11 @@ public final class QueryRegistry implements AutoCloseable {
         return List.copyOf(running);
     }
 
-    /** Cancels a query, and returns whether this process has it. Does not wait for its end. */
-    boolean cancel(String id) {
+    /** Cancels a query, and returns whether the viewer sees it here. Does not wait for its end. */
+    boolean cancel(String id, Viewer viewer) {
         for (RunningQuery query : running) {
-            if (!query.id().equals(id)) continue;
-            query.control().cancel(CANCELLED);
+            if (!query.id().equals(id) || !viewer.sees(query.key())) continue;
+            query.control().cancel(viewer.isOperator() ? CANCELLED : CANCELLED_BY_OWNER);
             return true;
         }
         return false;

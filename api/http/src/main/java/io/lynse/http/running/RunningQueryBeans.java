@@ -1,21 +1,34 @@
 package io.lynse.http.running;
 
+import io.lynse.http.auth.UsageRegistry;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Creates the query registry and its routes. */
+import java.util.function.Supplier;
+
+/** Creates the query registry, and the routes for queries and usage. */
 @Configuration(proxyBeanMethods = false)
 public class RunningQueryBeans {
 
     @Bean(initMethod = "start")
-    QueryRegistry queryRegistry() {
-        return new QueryRegistry();
+    QueryRegistry queryRegistry(UsageRegistry usage) {
+        return new QueryRegistry(usage);
     }
 
     @Bean
     QueryListController queryListController(
             QueryRegistry registry, ObjectProvider<QueryPeers> peers) {
-        return new QueryListController(registry, () -> peers.getIfAvailable(() -> () -> "local"));
+        return new QueryListController(registry, orLocal(peers));
+    }
+
+    @Bean
+    UsageController usageController(UsageRegistry usage, ObjectProvider<QueryPeers> peers) {
+        return new UsageController(usage, orLocal(peers));
+    }
+
+    private static Supplier<QueryPeers> orLocal(ObjectProvider<QueryPeers> peers) {
+        return () -> peers.getIfAvailable(() -> () -> "local");
     }
 }

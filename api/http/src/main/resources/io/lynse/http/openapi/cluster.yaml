@@ -82,6 +82,19 @@ Status:
       path: {id: {type: string, pattern: "^qry_[0-9a-f]{16}$", example: qry_0123456789abcdef}}
       query: *localQueries
       json: {data: {id: string, node: string}}
+    GET /api/v1/cluster/usage:
+      summary: Get the usage and the quotas of API keys on each node
+      query: *localQueries
+      json:
+        data:
+          usage:
+            - {key: string, node: string, requests: integer, ingest_bytes: integer, active_queries: integer,
+               quotas: {requests_per_second~: integer, concurrent_queries~: integer, ingest_bytes_per_second~: integer},
+               refused: {requests_per_second: integer, concurrent_queries: integer, ingest_bytes_per_second: integer}}
+          unreachable_nodes: [string]
+    GET /api/v1/key:
+      summary: Describe the API key of the request
+      json: {data: {name: string, roles: [string], limited: boolean, has_streams: boolean, has_databases: boolean}}
     GET /api/v1/collections:
       summary: List all collections with their sizes and index states
       json:

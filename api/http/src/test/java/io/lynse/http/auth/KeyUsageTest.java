@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lynse.http.error.HttpRejection;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 class KeyUsageTest {
@@ -23,6 +25,34 @@ class KeyUsageTest {
 
     private void pass(long millis) {
         nanos.addAndGet(Duration.ofMillis(millis).toNanos());
+    }
+
+    @Test
+    void aKeyAtItsQuotaHasABoundedAllowanceForLoadControl() {
+        KeyQuota quota = KeyQuota.parse(List.of("requests_per_second=1"));
+        assertThat(admits(quota, true, 7)).isTrue();
+        assertThat(admits(quota, true, 7)).isFalse();
+
+        for (int i = 0; i < 10; i++) assertThat(usage.tryAdmitFree()).isTrue();
+
+        assertThat(usage.tryAdmitFree()).isFalse();
+        assertThat(usage.requests()).isEqualTo(2);
+        assertThat(usage.ingestBytes()).isEqualTo(7);
+        assertThat(usage.refusals(KeyQuota.Kind.REQUESTS_PER_SECOND)).isOne();
+    }
+
+    @Test
+    void keysBeyondTheLimitShareTheirSeriesButNotTheirQuotas() {
+        var meters = new SimpleMeterRegistry();
+        var registry = new UsageRegistry(meters, Map::of);
+        KeyQuota quota = KeyQuota.parse(List.of("concurrent_queries=1"));
+
+        for (int i = 0; i < UsageRegistry.LABELLED_KEYS_MAX + 3; i++)
+            registry.of("key" + i).beginQuery(quota);
+
+        String name = "lynse.key.active.queries";
+        assertThat(meters.get(name).gauges()).hasSize(UsageRegistry.LABELLED_KEYS_MAX + 1);
+        assertThat(meters.get(name).tag("key", "(other)").gauge().value()).isEqualTo(3);
     }
 
     @Test
@@ -43,7 +73,7 @@ class KeyUsageTest {
         KeyQuota quota = KeyQuota.parse(List.of("ingest_bytes_per_second=1kb"));
 
         assertThat(admits(quota, true, 3 * 1024)).isTrue();
-        usage.addIngestBytes(2 * 1024);
+        usage.addIngestBytes(quota, 2 * 1024);
 
         pass(3_900);
         assertThat(admits(quota, true, 1)).isFalse();

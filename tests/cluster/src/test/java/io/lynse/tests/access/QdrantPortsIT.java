@@ -2,10 +2,13 @@ package io.lynse.tests.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
+import io.grpc.Metadata;
 import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
 import io.lynse.config.settings.ApiKeys;
 import io.lynse.config.settings.TlsSettings;
 import io.lynse.coordinator.config.ClusterConfig;
@@ -46,6 +49,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.zip.GZIPOutputStream;
@@ -57,6 +61,7 @@ class QdrantPortsIT {
     private static final String READ = "read-key-0123456789";
     private static final String WRITE = "write-key-0123456789";
     private static final String ADMIN = "admin-key-0123456789";
+    private static final String CAPPED = "capped-key-0123456789";
     private static final String NODE = "node-key-0123456789";
     private static final String DEFINITION = "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}";
     private static final String COUNT = "qdrant.Points/Count";
@@ -73,7 +78,13 @@ class QdrantPortsIT {
         directory = temporary;
         Files.writeString(
                 directory.resolve("keys"),
-                "app read %s\nshipper write %s\noperator admin %s\n".formatted(READ, WRITE, ADMIN));
+                """
+                app read %s
+                shipper write %s
+                operator admin %s
+                capped write %s ingest_bytes_per_second=1
+                """
+                        .formatted(READ, WRITE, ADMIN, CAPPED));
         List<Integer> ports = FreePorts.find(3);
         Map<String, Object> properties = qdrant(ports.get(1), ports.get(2));
         properties.put("lynse.http.json-limit", "1MB");
@@ -89,6 +100,26 @@ class QdrantPortsIT {
     void stop() {
         grpc.close();
         node.close();
+    }
+
+    @Test
+    void aQuotaRefusalOverGrpcIsCountedAndHasItsDelayInTheTrailers() throws IOException {
+        String upsert = "qdrant.Points/Upsert";
+        assertThat(grpc.status(upsert, CAPPED, new byte[5000])).isEqualTo(Code.INVALID_ARGUMENT);
+
+        var refusal =
+                catchThrowableOfType(
+                        StatusRuntimeException.class,
+                        () -> grpc.call(upsert, CAPPED, new byte[0], CallOptions.DEFAULT));
+
+        assertThat(refusal.getStatus().getCode()).isEqualTo(Code.RESOURCE_EXHAUSTED);
+        var retryAfter = Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);
+        assertThat(Objects.requireNonNull(refusal.getTrailers()).get(retryAfter))
+                .matches("[45]\\d{3}");
+        assertThat(node.api().withKey(READ).get("/metrics").text())
+                .contains(
+                        "lynse_key_ingest_bytes_total{key=\"capped\"} 5005.0",
+                        "{key=\"capped\",quota=\"ingest_bytes_per_second\"} 1.0");
     }
 
     @Test

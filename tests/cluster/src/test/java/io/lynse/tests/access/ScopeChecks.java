@@ -68,10 +68,10 @@ final class ScopeChecks {
     void run() throws Exception {
         var requests = new ArrayList<>(ScopeRequest.section("create"));
         List<ScopeRequest> removals = ScopeRequest.section("remove");
-        List<ScopeRequest> unsupported = ScopeRequest.section("unsupported");
+        List<ScopeRequest> notFound = ScopeRequest.section("not-found");
         requests.addAll(
                 defaultsExcept(
-                        Stream.of(requests, removals, unsupported).flatMap(List::stream).toList()));
+                        Stream.of(requests, removals, notFound).flatMap(List::stream).toList()));
         requests.forEach(request -> expectSuccess(unlimited, request, HIDDEN));
         new ScopedTails(unlimited, limited).check(table);
         checkIdempotencyKeys();
@@ -79,8 +79,7 @@ final class ScopeChecks {
 
         requests.forEach(this::checkIsolation);
         checkUnscopedRoutes();
-        unsupported.forEach(
-                request -> expectRefusal(404, request.method() + " " + request.target()));
+        notFound.forEach(request -> expectRefusal(404, request.method() + " " + request.target()));
         checkIndirectAccess();
         checkMixedBatch();
         removals.forEach(this::checkIsolation);

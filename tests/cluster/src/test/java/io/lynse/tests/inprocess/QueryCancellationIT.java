@@ -5,8 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+
 import io.grpc.Context;
 import io.lynse.cli.running.QueriesCommand;
+import io.lynse.http.auth.AuditLog;
 import io.lynse.memory.RequestMemory;
 import io.lynse.qdrant.rest.RestRoute;
 import io.lynse.qdrant.rest.RestRoutes;
@@ -28,6 +34,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 
 import picocli.CommandLine;
@@ -49,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
@@ -67,6 +75,7 @@ class QueryCancellationIT {
     private static final String QUERIES = "/api/v1/cluster/queries";
     private static final String ADMIN = "admin-key-0123456789";
     private static final String READER = "reader-key-0123456789";
+    private static final String OTHER = "other-key-0123456789";
     private static final String REGEX = "(.{1,60} ){1,30}[xyz]{2}";
     private static final String QDRANT_ROUTE = "/collections/{collection_name}/points/query";
     private static final String LONG_TEXT = "abcd efgh ".repeat(50_000);
@@ -121,7 +130,10 @@ class QueryCancellationIT {
         String keys =
                 EqualNode.keys(
                         ADMIN,
-                        Files.writeString(directory.resolve("keys"), "analyst read " + READER));
+                        Files.writeString(
+                                directory.resolve("keys"),
+                                "analyst read %s streams=* databases=*\nother admin %s streams=*"
+                                        .formatted(READER, OTHER)));
         b = new Node(EqualNode.seed(directory, "b", keys));
         a = new Node(b.node().join(directory, "a", keys));
         eventually()
@@ -170,6 +182,63 @@ class QueryCancellationIT {
         disconnect();
 
         awaitIdle();
+    }
+
+    @Test
+    void aLimitedKeyReachesOnlyItsOwnQueriesAndUsageOnAnotherNode() throws Exception {
+        Future<String> response = send(Kind.PIPE);
+        String id = awaitWork(Kind.PIPE, response);
+        Api owner = b.admin().withKey(READER);
+        Api other = b.admin().withKey(OTHER);
+
+        assertThat(other.get(QUERIES).orFail("list").text()).doesNotContain(id);
+        assertThat(cancel(other, id)).isEqualTo(404);
+        assertThat(owner.get(QUERIES).text()).contains(id, "running");
+        JsonNode usage = owner.get("/api/v1/cluster/usage").json();
+        assertThat(usage.findValuesAsString("key")).containsOnly("analyst");
+        assertThat(usage.at("/data/usage/0/node").asString()).isEqualTo("a");
+        assertThat(usage.at("/data/usage/0/active_queries").asInt()).isOne();
+        assertThat(cancel(owner, id)).isEqualTo(200);
+
+        awaitIdle();
+        assertThat(response.get()).startsWith("499 ");
+    }
+
+    @Test
+    void theAuditLogNamesOnlyTheKeyThatCancels() throws Exception {
+        String id = awaitWork(Kind.PIPE, send(Kind.PIPE));
+        var lines = new CopyOnWriteArrayList<String>();
+        var appender =
+                new AppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        lines.add(event.getKeyValuePairs().toString());
+                    }
+                };
+        appender.start();
+        var logger = (Logger) LoggerFactory.getLogger(AuditLog.class);
+        Level level = logger.getLevel();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(appender);
+        try {
+            cancel(b.admin(), "qry_0000000000000000");
+            cancel(b.admin().withKey(READER), id);
+
+            eventually().until(() -> lines.size() >= 3);
+            assertThat(lines).filteredOn(line -> line.contains("failed")).hasSize(1);
+            assertThat(lines)
+                    .filteredOn(line -> line.contains(id))
+                    .hasSize(2)
+                    .allSatisfy(line -> assertThat(line).contains("analyst", "done"));
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(level);
+        }
+        awaitIdle();
+    }
+
+    private static int cancel(Api api, String id) throws IOException {
+        return api.send("DELETE", QUERIES + "/" + id, Map.of(), new byte[0]).status();
     }
 
     @Test
