@@ -1,7 +1,8 @@
 // The entry point: renders the navigation, and mounts the page that the URL names.
 import { html, nothing, render } from './vendor/lit-html.js';
+import { loadAccess, mayOpen } from './lib/access.js';
 import { forgetKey, hasKey } from './lib/key.js';
-import { parseLocation, Route } from './lib/route.js';
+import { link, parseLocation, Route } from './lib/route.js';
 import { errorState, loadingState } from './lib/states.js';
 import { applyTheme, currentTheme, toggleTheme } from './lib/theme.js';
 
@@ -17,6 +18,7 @@ const PAGES = [
   { name: 'alerts', title: 'Alerts', load: () => import('./pages/alerts/page.js') },
   { name: 'vectors', title: 'Vectors', load: () => import('./pages/vectors/page.js') },
   { name: 'queries', title: 'Queries', load: () => import('./pages/queries/page.js') },
+  { name: 'usage', title: 'Usage', load: () => import('./pages/usage/page.js') },
 ];
 
 const header = /** @type {HTMLElement} */ (document.getElementById('top'));
@@ -24,15 +26,17 @@ const main = /** @type {HTMLElement} */ (document.getElementById('main'));
 
 /** @type {Route | undefined} */
 let route;
+/** @type {typeof PAGES} the pages that the key may use */
+let pages = [];
 
 function renderHeader() {
   const otherTheme = currentTheme() === 'dark' ? 'Light' : 'Dark';
   render(
     html`
       <button class="skip" @click=${() => main.focus()}>Skip to content</button>
-      <a class="brand" href="#/cluster"><img src="icon.svg" alt="" width="24" height="24"><span>Lynse</span></a>
+      <a class="brand" href="#/"><img src="icon.svg" alt="" width="24" height="24"><span>Lynse</span></a>
       <nav aria-label="Pages">
-        ${PAGES.map(
+        ${pages.map(
           ({ name, title }) =>
             html`<a href="#/${name}" aria-current=${name === route?.page ? 'page' : nothing}>${title}</a>`,
         )}
@@ -50,8 +54,11 @@ function signOut() {
 }
 
 async function showPage() {
-  const { name, params } = parseLocation(location.hash);
-  const page = PAGES.find((candidate) => candidate.name === name) ?? PAGES[0];
+  if (!pages.length) return;
+  const { name } = parseLocation(location.hash);
+  const page = pages.find((candidate) => candidate.name === name) ?? pages[0];
+  if (name !== '' && name !== page.name) history.replaceState(null, '', link(page.name));
+  const { params } = parseLocation(location.hash);
   if (route?.page === page.name) {
     route.update(params);
     return;
@@ -79,8 +86,16 @@ async function showPage() {
   }
 }
 
+async function applyKey() {
+  await loadAccess();
+  pages = PAGES.filter(({ name }) => mayOpen(name));
+  renderHeader();
+  if (!route || !mayOpen(route.page)) await showPage();
+}
+
 applyTheme();
+renderHeader();
 addEventListener('hashchange', showPage);
 addEventListener('themechange', renderHeader);
-addEventListener('keychange', renderHeader);
-showPage();
+addEventListener('keychange', applyKey);
+applyKey();

@@ -27,11 +27,13 @@ import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/** The Queries page, and the queries that the Logs page abandons. */
+/** The pages Queries and Usage, and the queries that the Logs page abandons. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueriesPageIT {
     private static final String ADMIN = "admin-key-0123456789";
     private static final String READER = "reader-key-0123456789";
+    private static final String LIMITED = "limited-key-0123456789";
+    private static final String WRITER = "writer-key-0123456789";
     private static final String KEY_FIELD = "dialog input[name=key]";
     private static final String ENDLESS =
             "| makeresults count=100000000 | eval n=mvrange(0,100000) | stats count";
@@ -46,7 +48,13 @@ class QueriesPageIT {
         Path keys =
                 Files.writeString(
                         directory.resolve("keys"),
-                        "ops admin %s\nanalyst read %s".formatted(ADMIN, READER));
+                        """
+                        ops admin %s
+                        analyst read %s
+                        shop admin %s databases=shop
+                        shipper write %s ingest_bytes_per_second=1 requests_per_second=50
+                        """
+                                .formatted(ADMIN, READER, LIMITED, WRITER));
         server =
                 Server.node(
                         directory.resolve("node"),
@@ -92,12 +100,25 @@ class QueriesPageIT {
     }
 
     @Test
-    void aKeyWithoutTheAdminRoleCanBeReplaced() {
-        signIn("#/queries", READER).waitForText("main [role=alert]", "admin");
-        assertThat(browser.texts("main").getFirst()).doesNotContain("No running queries");
+    void aLimitedKeyGetsOnlyThePagesThatItMayUse() {
+        signIn("#/cluster", LIMITED).waitForCount(".page-vectors", 1);
 
-        browser.click("main button", "Enter a key").type(KEY_FIELD, ADMIN, Keys.ENTER);
-        browser.waitForText("main", "No running queries");
+        assertThat(browser.texts("#top nav a")).containsExactly("Vectors", "Queries", "Usage");
+        browser.click("#top nav a", "Queries").waitForText("main", "No running queries");
+    }
+
+    @Test
+    void aShipperAndAnOperatorSeeTheShippersRefusals() throws IOException {
+        Api shipper = server.api().withKey(WRITER);
+        for (int i = 0; i < 3; i++)
+            shipper.send("POST", "/api/v1/ingest/raw", Map.of(), "a".repeat(4096).getBytes(UTF_8));
+
+        signIn("", WRITER).waitForText("tbody", "2 refused").waitForText("tbody", "4 KiB");
+        assertThat(browser.texts("#top nav a")).containsExactly("Usage");
+        assertThat(browser.texts("tbody td:first-child")).containsExactly("shipper");
+
+        browser.click("#sign-out").type(KEY_FIELD, ADMIN, Keys.ENTER).click("#top nav a", "Usage");
+        browser.waitForText("tbody", "ops").waitForText("tbody", "0 of 50").screenshot("usage");
     }
 
     @Test

@@ -1,5 +1,6 @@
 // Templates for the loading, empty and error states that every page needs.
 import { html, nothing } from '../vendor/lit-html.js';
+import { mayOpen } from './access.js';
 import { ApiError } from './api.js';
 import { askForKey } from './key.js';
 
@@ -34,6 +35,11 @@ export function errorState(error, retry) {
       ${retry && !needsKey ? html`<button @click=${retry}>Retry</button>` : nothing}
     </div>
   `;
+}
+
+/** Says where to find the cause of an unavailable shard group. */
+export function causeHint() {
+  return mayOpen('cluster') ? html`The <a href="#/cluster">Cluster page</a> shows the cause.` : 'Ask an operator for the cause.';
 }
 
 /**

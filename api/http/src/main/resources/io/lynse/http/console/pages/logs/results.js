@@ -2,7 +2,7 @@ import { html, nothing, render } from '../../vendor/lit-html.js';
 import { TimeChart } from '../../lib/chart.js';
 import { formatCount, formatDuration } from '../../lib/format.js';
 import { link } from '../../lib/route.js';
-import { errorState, loadingState } from '../../lib/states.js';
+import { causeHint, errorState, loadingState } from '../../lib/states.js';
 import { columnTable } from './column-table.js';
 import { EventTable } from './event-table.js';
 import { noResults } from './no-results.js';
@@ -138,7 +138,7 @@ function accuracy({ partial, approximate, shards_failed: failed, shards_total: t
     <p class="notice warning" role="alert">
       <strong>Partial result.</strong> ${failed ? `${failed} of ${total} shard groups could not be read.` : nothing}
       ${blocks ? `The object store has lost ${blocks} of the log blocks.` : nothing}
-      The <a href="#/cluster">Cluster page</a> shows the cause.
+      ${causeHint()}
     </p>
   `;
   const estimated = html`<p class="notice info"><strong>Approximate result.</strong> A distinct count or a percentile is an estimate.</p>`;

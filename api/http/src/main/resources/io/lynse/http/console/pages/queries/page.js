@@ -78,7 +78,7 @@ export function mount(root, route) {
     `;
     const empty = emptyState(
       unreachable.length > 0 ? 'No running queries on the other nodes' : 'No running queries',
-      'Log queries, vector searches and live tails of every API appear here while they run.',
+      'Log queries, vector searches and live tails of every API appear here while they run. Only an admin key without limits sees those of other keys.',
     );
     return html`
       ${unreachable.length > 0 ? warning : nothing}

@@ -1,8 +1,9 @@
 // Templates for the index state and the distribution of a collection.
 import { html, nothing } from '../../vendor/lit-html.js';
+import { mayOpen } from '../../lib/access.js';
 import { formatBytes, formatCount } from '../../lib/format.js';
 import { link } from '../../lib/route.js';
-import { badge } from '../../lib/states.js';
+import { badge, causeHint } from '../../lib/states.js';
 import { qualifiedName } from './query.js';
 
 /**
@@ -74,7 +75,7 @@ export function collectionFacts(collection) {
           : nothing}
         <div><dt>Distribution</dt><dd>${distribution(collection)}</dd></div>
       </dl>
-      ${groups[0]?.group === STANDALONE_GROUP
+      ${groups[0]?.group === STANDALONE_GROUP || !mayOpen('cluster')
         ? nothing
         : html`<p><a id="reshard" href=${link('cluster', { reshard: qualifiedName(collection) })}>Reshard…</a></p>`}
       ${collection.index_problem
@@ -83,7 +84,7 @@ export function collectionFacts(collection) {
       ${unavailable.length > 0
         ? html`
             <p class="notice warning">
-              Unavailable shard groups: ${unavailable.join(', ')}. The <a href="#/cluster">Cluster page</a> shows the cause.
+              Unavailable shard groups: ${unavailable.join(', ')}. ${causeHint()}
             </p>
           `
         : nothing}
