@@ -158,6 +158,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full, and writes are rejected"
           description: "Reads, deletes and compaction continue. Enlarge the disk, or drop data that you do not need."
+      - alert: LynseReshardingFailing
+        expr: max by (release) (lynse_reshardings_failing{release=~".*"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} resharding(s) keep failing"
+          description: "`lynse status` names the collection and the last error. See docs/operations/resharding.md."
   - name: lynse-equal-nodes
     rules:
       - alert: LynseNodeDown
@@ -216,8 +223,8 @@ groups:
     rules:
       - alert: LynseSlowQueries
         expr: >-
-          sum by (release, job, instance, route) (rate(lynse_http_route_seconds_sum{route=~"/(batch_)?search.*",release=~".*"}[5m]))
-            / sum by (release, job, instance, route) (rate(lynse_http_route_seconds_count{route=~"/(batch_)?search.*",release=~".*"}[5m])) > 0.5
+          sum by (release, job, instance, route) (rate(lynse_http_route_seconds_sum{route=~"/(batch_)?search.*|qdrant.Points/(Query|Search|Recommend|Discover).*",release=~".*"}[5m]))
+            / sum by (release, job, instance, route) (rate(lynse_http_route_seconds_count{route=~"/(batch_)?search.*|qdrant.Points/(Query|Search|Recommend|Discover).*",release=~".*"}[5m])) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -237,6 +244,45 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} rejected {{ $value | humanize }} requests in 5 minutes for lack of {{ $labels.kind }} memory"
           description: "Clients received HTTP 429. Reduce the size or concurrency of requests, or add memory. See docs/reference/limits.md."
+      - alert: LynseQuotaExceeded
+        # The wait is longer than the window, so a single burst does not trigger the alert.
+        expr: sum by (release, key, quota) (increase(lynse_key_refused_requests_total{release=~".*"}[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The API key {{ $labels.key }} keeps exceeding its quota {{ $labels.quota }}"
+          description: "Its clients receive HTTP 429, and a shipper may fall behind or drop events. Reduce the load, or raise the quota in the keys file."
+  - name: lynse-keys-and-certificates
+    rules:
+      - alert: LynseKeysReloadFailed
+        expr: lynse_api_keys_reload_failed{release=~".*"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reload its keys file"
+          description: "The previous keys stay valid, including any that were removed from the file. The log of the process gives the reason."
+      - alert: LynseKeysDiffer
+        # The files differ briefly during every rollout.
+        expr: max by (release) (lynse_api_keys_differ{release=~".*"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The processes have different keys files"
+          description: "A key may work on only some nodes. Give every coordinator or equal node the same file."
+      - alert: LynseTlsReloadFailed
+        expr: lynse_tls_reload_failed{release=~".*"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reload its TLS files"
+          description: "The previous certificate stays in use. Correct the files before the process restarts. Its log gives the reason."
+      - alert: LynseCertificateExpiring
+        expr: lynse_tls_certificate_expiring{release=~".*"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} expires soon, or has expired"
+          description: "Clients and other nodes reject an expired certificate. Renew it as described in docs/operations/tls.md."
   - name: lynse-logs
     rules:
       - alert: LynseLogQueriesRejected

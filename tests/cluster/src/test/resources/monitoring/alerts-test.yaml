@@ -258,12 +258,20 @@ tests:
       - {series: 'lynse_http_route_seconds_count{job="j",instance="a",route="/add"}', values: '0+10x60'}
       - {series: 'lynse_http_route_seconds_sum{job="j",instance="a",route="/batch_search"}', values: '0+1x60'}
       - {series: 'lynse_http_route_seconds_count{job="j",instance="a",route="/batch_search"}', values: '0+10x60'}
+      - {series: 'lynse_http_route_seconds_sum{job="j",instance="a",route="qdrant.Points/Query"}', values: '0+20x60'}
+      - {series: 'lynse_http_route_seconds_count{job="j",instance="a",route="qdrant.Points/Query"}', values: '0+10x60'}
+      - {series: 'lynse_http_route_seconds_sum{job="j",instance="a",route="qdrant.Points/SearchBatch"}', values: '0+20x60'}
+      - {series: 'lynse_http_route_seconds_count{job="j",instance="a",route="qdrant.Points/SearchBatch"}', values: '0+10x60'}
+      - {series: 'lynse_http_route_seconds_sum{job="j",instance="a",route="qdrant.Points/Upsert"}', values: '0+20x60'}
+      - {series: 'lynse_http_route_seconds_count{job="j",instance="a",route="qdrant.Points/Upsert"}', values: '0+10x60'}
     promql_expr_test:
       - {eval_time: 3m, expr: 'ALERTS{alertname="LynseSlowQueries", alertstate="firing"}'}
       - eval_time: 12m
         expr: 'ALERTS{alertname="LynseSlowQueries", alertstate="firing"}'
         exp_samples:
           - {labels: 'ALERTS{alertname="LynseSlowQueries", alertstate="firing", job="j", instance="a", route="/search", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="LynseSlowQueries", alertstate="firing", job="j", instance="a", route="qdrant.Points/Query", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="LynseSlowQueries", alertstate="firing", job="j", instance="a", route="qdrant.Points/SearchBatch", severity="warning"}', value: 1}
   - name: LynseRequestsFail
     interval: 30s
     input_series:
@@ -436,3 +444,76 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="LynseRestorePointOld", alertstate="firing", instance="a", job="lynse-shard", severity="critical"}', value: 1}
       - {eval_time: 42m, expr: 'ALERTS{alertname="LynseRestorePointOld", alertstate="firing"}'}
+  - name: LynseQuotaExceeded
+    interval: 1m
+    input_series:
+      - {series: 'lynse_key_refused_requests_total{instance="a",key="shop",quota="requests_per_second"}', values: '0x4 10+10x14 150x15'}
+      - {series: 'lynse_key_refused_requests_total{instance="b",key="shop",quota="requests_per_second"}', values: '0x4 1+1x14 15x15'}
+      - {series: 'lynse_key_refused_requests_total{instance="a",key="burst",quota="requests_per_second"}', values: '0x4 500x30'}
+    promql_expr_test:
+      - {eval_time: 8m, expr: 'ALERTS{alertname="LynseQuotaExceeded", alertstate="firing"}'}
+      - eval_time: 16m
+        expr: 'ALERTS{alertname="LynseQuotaExceeded", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseQuotaExceeded", alertstate="firing", key="shop", quota="requests_per_second", severity="warning"}', value: 1}
+      - {eval_time: 26m, expr: 'ALERTS{alertname="LynseQuotaExceeded", alertstate="firing"}'}
+  - name: LynseReshardingFailing
+    interval: 1m
+    input_series:
+      - {series: 'lynse_reshardings_failing{job="j",instance="a"}', values: '0x4 1x14 0x10'}
+      - {series: 'lynse_reshardings_failing{job="j",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="LynseReshardingFailing", alertstate="firing"}'}
+      - eval_time: 11m
+        expr: 'ALERTS{alertname="LynseReshardingFailing", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseReshardingFailing", alertstate="firing", severity="warning"}', value: 1}
+      - {eval_time: 21m, expr: 'ALERTS{alertname="LynseReshardingFailing", alertstate="firing"}'}
+  - name: LynseKeysReloadFailed
+    interval: 1m
+    input_series:
+      - {series: 'lynse_api_keys_reload_failed{job="j",instance="a"}', values: '0x4 1x14 0x10'}
+      - {series: 'lynse_api_keys_reload_failed{job="j",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 6m, expr: 'ALERTS{alertname="LynseKeysReloadFailed", alertstate="firing"}'}
+      - eval_time: 8m
+        expr: 'ALERTS{alertname="LynseKeysReloadFailed", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseKeysReloadFailed", alertstate="firing", job="j", instance="a", severity="warning"}', value: 1}
+      - {eval_time: 21m, expr: 'ALERTS{alertname="LynseKeysReloadFailed", alertstate="firing"}'}
+  - name: LynseKeysDiffer
+    interval: 1m
+    input_series:
+      - {series: 'lynse_api_keys_differ{job="j",instance="a"}', values: '0x4 1x14 0x10'}
+      - {series: 'lynse_api_keys_differ{job="j",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 14m, expr: 'ALERTS{alertname="LynseKeysDiffer", alertstate="firing"}'}
+      - eval_time: 16m
+        expr: 'ALERTS{alertname="LynseKeysDiffer", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseKeysDiffer", alertstate="firing", severity="warning"}', value: 1}
+      - {eval_time: 21m, expr: 'ALERTS{alertname="LynseKeysDiffer", alertstate="firing"}'}
+  - name: LynseTlsReloadFailed
+    interval: 1m
+    input_series:
+      - {series: 'lynse_tls_reload_failed{job="j",instance="a"}', values: '0x4 1x14 0x10'}
+      - {series: 'lynse_tls_reload_failed{job="j",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="LynseTlsReloadFailed", alertstate="firing"}'}
+      - eval_time: 11m
+        expr: 'ALERTS{alertname="LynseTlsReloadFailed", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseTlsReloadFailed", alertstate="firing", job="j", instance="a", severity="warning"}', value: 1}
+      - {eval_time: 21m, expr: 'ALERTS{alertname="LynseTlsReloadFailed", alertstate="firing"}'}
+  - name: LynseCertificateExpiring
+    interval: 1m
+    input_series:
+      - {series: 'lynse_tls_certificate_expiring{job="j",instance="a"}', values: '0x4 1x14 0x10'}
+      - {series: 'lynse_tls_certificate_expiring{job="j",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="LynseCertificateExpiring", alertstate="firing"}'}
+      - eval_time: 11m
+        expr: 'ALERTS{alertname="LynseCertificateExpiring", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseCertificateExpiring", alertstate="firing", job="j", instance="a", severity="warning"}', value: 1}
+      - {eval_time: 21m, expr: 'ALERTS{alertname="LynseCertificateExpiring", alertstate="firing"}'}

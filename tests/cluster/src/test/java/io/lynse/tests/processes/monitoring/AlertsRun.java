@@ -66,6 +66,24 @@ class AlertsRun {
                             "LynseLogEventsRefused",
                             "this run sends no log traffic; alerts-test.yaml tests the rule"),
                     Map.entry(
+                            "LynseQuotaExceeded",
+                            "this run has no keys file; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseKeysReloadFailed",
+                            "this run has no keys file; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseKeysDiffer",
+                            "this run has no keys file; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseTlsReloadFailed",
+                            "this run has no TLS; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseCertificateExpiring",
+                            "this run has no TLS; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseReshardingFailing",
+                            "this run has no resharding; alerts-test.yaml tests the rule"),
+                    Map.entry(
                             "LynseUploadsFailing",
                             "this run has no object store; alerts-test.yaml tests the rule"),
                     Map.entry(

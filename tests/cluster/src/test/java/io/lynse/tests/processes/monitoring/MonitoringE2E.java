@@ -3,12 +3,17 @@ package io.lynse.tests.processes.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.config.settings.TlsSettings;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Certificate;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.EqualCluster;
+import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tls.Tls;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,7 +109,29 @@ class MonitoringE2E {
             exported.addAll(
                     metrics(equal.start().node(0).api().get("/metrics").orFail("/metrics").text()));
         }
+        exported.addAll(metricsWithTlsAndKeysFile());
+
         assertThat(referenced).hasSizeGreaterThan(30).isSubsetOf(exported);
+    }
+
+    private Set<String> metricsWithTlsAndKeysFile() throws IOException {
+        Certificate own = Certificate.generate(directory, "secured");
+        String key = "key-of-prometheus";
+        Path keys = Files.writeString(directory.resolve("keys"), "prometheus read " + key);
+        var properties =
+                Map.of(
+                        "lynse.tls.certificate",
+                        own.certificate().toString(),
+                        "lynse.tls.private-key",
+                        own.privateKey().toString(),
+                        "lynse.http.api-keys-file",
+                        keys.toString());
+        int port = FreePorts.find(1).getFirst();
+        Tls client = Tls.of(new TlsSettings(null, null, own.certificate()));
+        try (var _ = Server.node(directory.resolve("secured"), "127.0.0.1", port, properties)) {
+            Api https = new Api("https://127.0.0.1:" + port, key).trusting(client.context());
+            return metrics(https.get("/metrics").orFail("/metrics").text());
+        }
     }
 
     /**
