@@ -342,7 +342,7 @@ public class HttpApi {
 
     @Bean
     UsageRegistry usageRegistry(MeterRegistry meters) {
-        return new UsageRegistry(meters, Map::of);
+        return new UsageRegistry(meters);
     }
 
     @Bean

@@ -25,6 +25,7 @@ public final class KeyUsage {
     private final TokenBucket requests;
     private final TokenBucket ingestBytes;
     private final TokenBucket freeRequests;
+    private volatile KeyQuota latestQuota = KeyQuota.NONE;
 
     KeyUsage(String keyName, LongSupplier nanoClock) {
         this.keyName = keyName;
@@ -43,6 +44,7 @@ public final class KeyUsage {
      * @throws HttpRejection with status 429 if a quota is used up
      */
     void admit(KeyQuota quota, boolean ingests, long bodyBytes) {
+        latestQuota = quota;
         requestsTotal.increment();
         if (!quota.limits().isEmpty()) charge(quota, ingests, bodyBytes);
         if (ingests) ingestBytesTotal.add(bodyBytes);
@@ -60,7 +62,8 @@ public final class KeyUsage {
     /**
      * Returns whether a request to a load control route is within the allowance beside the quota.
      */
-    synchronized boolean tryAdmitFree() {
+    synchronized boolean tryAdmitFree(KeyQuota quota) {
+        latestQuota = quota;
         if (freeRequests.delay(FREE_REQUESTS_PER_SECOND, nanoClock.getAsLong()).isPositive())
             return false;
         freeRequests.take(1);
@@ -89,6 +92,11 @@ public final class KeyUsage {
 
     public void endQuery() {
         activeQueries.decrementAndGet();
+    }
+
+    /** Returns the quotas that applied to the key's latest request. */
+    public KeyQuota latestQuota() {
+        return latestQuota;
     }
 
     /** Returns the number of requests, including the refused ones. */

@@ -58,7 +58,8 @@ public final class QuotaFilter implements Filter {
     private boolean isExempt(RouteMatch route) {
         return route.access() == Access.PUBLIC
                 || route.access() == Access.NODE
-                || (route.has(Trait.LOAD_CONTROL) && registry.of(Caller.keyName()).tryAdmitFree());
+                || (route.has(Trait.LOAD_CONTROL)
+                        && registry.of(Caller.keyName()).tryAdmitFree(Caller.quota()));
     }
 
     /** Charges a chunked or decompressed body while it is read. */

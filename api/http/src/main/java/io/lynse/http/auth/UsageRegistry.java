@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -23,18 +22,11 @@ public final class UsageRegistry {
     static final int LABELLED_KEYS_MAX = 500;
 
     private final MeterRegistry meters;
-    private final Supplier<Map<String, KeyQuota>> quotas;
     private final Map<String, KeyUsage> usageByKey = new ConcurrentHashMap<>();
     private final Collection<KeyUsage> unlabelled = new ConcurrentLinkedQueue<>();
 
-    /**
-     * Creates the registry.
-     *
-     * @param quotas supplies the quotas of the current keys file, by key name
-     */
-    public UsageRegistry(MeterRegistry meters, Supplier<Map<String, KeyQuota>> quotas) {
+    public UsageRegistry(MeterRegistry meters) {
         this.meters = meters;
-        this.quotas = quotas;
         export("(other)", unlabelled);
     }
 
@@ -47,11 +39,6 @@ public final class UsageRegistry {
     /** Returns the keys that have been used since the process started, by name. */
     public Map<String, KeyUsage> used() {
         return Map.copyOf(usageByKey);
-    }
-
-    /** Returns the quotas that are in force, by key name. */
-    public Map<String, KeyQuota> quotas() {
-        return quotas.get();
     }
 
     private synchronized KeyUsage add(String keyName) {

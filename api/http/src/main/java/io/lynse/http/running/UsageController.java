@@ -47,18 +47,16 @@ public final class UsageController {
         // Two addresses can lead to one process.
         var rows = new TreeSet<>(BY_KEY_AND_NODE);
         rows.addAll(others.values());
-        Map<String, KeyQuota> quotas = registry.quotas();
         for (var used : registry.used().entrySet()) {
-            String key = used.getKey();
-            if (viewer.sees(key))
-                rows.add(toJson(key, used.getValue(), quotas.getOrDefault(key, KeyQuota.NONE)));
+            if (viewer.sees(used.getKey())) rows.add(toJson(used.getKey(), used.getValue()));
         }
         return Map.of(
                 "data",
                 Map.of("usage", List.copyOf(rows), "unreachable_nodes", others.unreachable()));
     }
 
-    private Map<String, Object> toJson(String key, KeyUsage usage, KeyQuota quota) {
+    private Map<String, Object> toJson(String key, KeyUsage usage) {
+        KeyQuota quota = usage.latestQuota();
         var limits = new LinkedHashMap<String, Long>();
         var refused = new LinkedHashMap<String, Long>();
         for (KeyQuota.Kind kind : KeyQuota.Kind.values()) {

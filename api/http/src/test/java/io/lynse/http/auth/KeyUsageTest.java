@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 class KeyUsageTest {
@@ -33,9 +32,9 @@ class KeyUsageTest {
         assertThat(admits(quota, true, 7)).isTrue();
         assertThat(admits(quota, true, 7)).isFalse();
 
-        for (int i = 0; i < 10; i++) assertThat(usage.tryAdmitFree()).isTrue();
+        for (int i = 0; i < 10; i++) assertThat(usage.tryAdmitFree(quota)).isTrue();
 
-        assertThat(usage.tryAdmitFree()).isFalse();
+        assertThat(usage.tryAdmitFree(quota)).isFalse();
         assertThat(usage.requests()).isEqualTo(2);
         assertThat(usage.ingestBytes()).isEqualTo(7);
         assertThat(usage.refusals(KeyQuota.Kind.REQUESTS_PER_SECOND)).isOne();
@@ -44,7 +43,7 @@ class KeyUsageTest {
     @Test
     void keysBeyondTheLimitShareTheirSeriesButNotTheirQuotas() {
         var meters = new SimpleMeterRegistry();
-        var registry = new UsageRegistry(meters, Map::of);
+        var registry = new UsageRegistry(meters);
         KeyQuota quota = KeyQuota.parse(List.of("concurrent_queries=1"));
 
         for (int i = 0; i < UsageRegistry.LABELLED_KEYS_MAX + 3; i++)

@@ -45,7 +45,7 @@ export function mount(root, route) {
     return html`
       ${latest.unreachable_nodes.length > 0 ? warning : nothing}
       <section class="card scroll" aria-label="Usage by key">${usageTable(latest, samples[0])}</section>
-      <p class="muted">Quotas hold per node. Totals and refusals count from the start of the node.</p>
+      <p class="muted">Quotas hold per node, and are shown as of the key's latest request. Totals and refusals count from the start of the node.</p>
     `;
   }
 
