@@ -400,7 +400,8 @@ class ChartIT {
         Set<String> coordinator = fields(schema.at("/coordinator/properties/settings/properties"));
         assertThat(shard).containsAll(both).isSubsetOf(ProductSettings.ofShards());
         assertThat(coordinator).containsAll(both).isSubsetOf(ProductSettings.ofCoordinators());
-        assertThat(Stream.concat(shard.stream(), coordinator.stream()))
+        Set<String> node = fields(schema.at("/node/properties/settings/properties"));
+        assertThat(Stream.of(shard, coordinator, node).flatMap(Set::stream))
                 .as("add a new flag to values.schema.json or to SET_BY_CHART")
                 .containsAll(
                         ProductSettings.ofFlags().stream()
