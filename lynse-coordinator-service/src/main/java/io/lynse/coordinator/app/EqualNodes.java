@@ -42,8 +42,10 @@ public class EqualNodes {
             ShardClients shards,
             ClusterHealth health,
             CoordinatorSettings settings,
-            PlacementSettings placement) {
-        return new HostMonitor(authority, shards, health, settings.coordinatorId(), placement);
+            PlacementSettings placement,
+            HealthSettings probes) {
+        return new HostMonitor(
+                authority, shards, health, settings.coordinatorId(), placement, probes);
     }
 
     @Bean

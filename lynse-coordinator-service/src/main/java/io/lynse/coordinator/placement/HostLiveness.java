@@ -25,8 +25,10 @@ public enum HostLiveness {
      *
      * @param silence the time since that response, or since polling began if there was none
      * @param replacementWait the silence after which all members of the host are replaced
+     * @param detectionTime the silence that the probe settings tolerate
      */
-    public HostLiveness after(Duration silence, Duration replacementWait) {
+    public HostLiveness after(Duration silence, Duration replacementWait, Duration detectionTime) {
+        if (silence.compareTo(detectionTime) < 0) return this;
         if (silence.compareTo(replacementWait) >= 0) return OUT;
         if (silence.compareTo(ABSENT_AFTER) >= 0) return ABSENT;
         return silence.compareTo(DOWN_AFTER) >= 0 ? DOWN : this;

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.placement;
 
+import io.lynse.config.settings.HealthSettings;
 import io.lynse.config.settings.PlacementSettings;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -77,11 +79,15 @@ public final class HostMonitor implements AutoCloseable {
             return settings.replacementWait(status != null && status.stopping());
         }
 
-        HostContact failed(String reason, ReasonCode code, PlacementSettings settings) {
+        HostContact failed(
+                String reason,
+                ReasonCode code,
+                PlacementSettings settings,
+                Duration detectionTime) {
             return new HostContact(
                     nodeId,
                     contactNanos,
-                    liveness.after(silence(), replacementWait(settings)),
+                    liveness.after(silence(), replacementWait(settings), detectionTime),
                     status,
                     reason,
                     code);
@@ -93,6 +99,8 @@ public final class HostMonitor implements AutoCloseable {
     private final ClusterHealth health;
     private final String ownName;
     private final PlacementSettings settings;
+    private final Duration pollTimeout;
+    private final Duration detectionTime;
     private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
     private final PeriodicTask task =
             PeriodicTask.atFixedRate("lynse-hosts", POLL_INTERVAL, this::pollAll);
@@ -111,7 +119,10 @@ public final class HostMonitor implements AutoCloseable {
             ShardClients shards,
             ClusterHealth health,
             String ownName,
-            PlacementSettings settings) {
+            PlacementSettings settings,
+            HealthSettings probes) {
+        pollTimeout = Collections.max(List.of(POLL_TIMEOUT, probes.interval()));
+        detectionTime = probes.interval().multipliedBy(probes.failures());
         this.settings = settings;
         this.ownName = ownName;
         this.authority = authority;
@@ -333,13 +344,15 @@ public final class HostMonitor implements AutoCloseable {
         try {
             status = requestStatus(shards.host(host.uri()), clusterId, voters);
         } catch (LynseException failure) {
-            return before.failed(failure.error().message(), failure.error().code(), settings);
+            return before.failed(
+                    failure.error().message(), failure.error().code(), settings, detectionTime);
         }
         if (!status.nodeId().equals(host.nodeId())) {
             return before.failed(
                     "a node with another data directory responds at this address",
                     ReasonCode.NONE,
-                    settings);
+                    settings,
+                    detectionTime);
         }
         return new HostContact(
                 host.nodeId(),
@@ -358,7 +371,7 @@ public final class HostMonitor implements AutoCloseable {
                 idleDetector().reset();
             }
         }
-        return host.poll(clusterId, voters, false, Deadline.after(POLL_TIMEOUT));
+        return host.poll(clusterId, voters, false, Deadline.after(pollTimeout));
     }
 
     private static HostLiveness livenessOf(HostStatus status, String clusterId) {
@@ -381,7 +394,7 @@ public final class HostMonitor implements AutoCloseable {
                             case DOWN -> "node is down";
                             case ABSENT ->
                                     "node is still down; its replicas are kept until the"
-                                        + " replacement wait ends";
+                                            + " replacement wait ends";
                             case OUT -> "node is still down; its replicas can be reassigned";
                         });
     }

@@ -255,7 +255,11 @@ class PlacementPolicyTest {
     @ParameterizedTest
     @CsvSource({"2999, UP", "3000, DOWN", "14999, DOWN", "15000, OUT"})
     void silenceMakesAHostDownAndThenOut(long silenceMillis, HostLiveness expected) {
-        assertThat(UP.after(Duration.ofMillis(silenceMillis), Duration.ofSeconds(15)))
+        assertThat(
+                        UP.after(
+                                Duration.ofMillis(silenceMillis),
+                                Duration.ofSeconds(15),
+                                Duration.ofSeconds(3)))
                 .isEqualTo(expected);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.config.settings.PlacementSettings;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -29,7 +30,9 @@ class ReplacementWaitTest {
                         .bindOrCreate("lynse", PlacementSettings.class)
                         .replacementWait(stoppedCleanly);
 
-        assertThat(HostLiveness.UP.after(Duration.ofSeconds(silentSeconds), wait))
+        assertThat(
+                        HostLiveness.UP.after(
+                                Duration.ofSeconds(silentSeconds), wait, Duration.ofSeconds(3)))
                 .isEqualTo(expected);
     }
 
@@ -53,5 +56,14 @@ class ReplacementWaitTest {
                                 new MetadataVoters(voters, voters),
                                 cluster.host("c")))
                 .isEqualTo(drains);
+    }
+
+    @Test
+    void aHostIsNotDownWithinTheDetectionTime() {
+        Duration detection = Duration.ofSeconds(30);
+        Duration wait = Duration.ofMinutes(10);
+        assertThat(HostLiveness.UP.after(detection.minusMillis(1), wait, detection).isDown())
+                .isFalse();
+        assertThat(HostLiveness.UP.after(detection, wait, detection).isDown()).isTrue();
     }
 }

@@ -168,7 +168,7 @@ final class SimPlacementLoop {
                 listed.nodeId(),
                 new Contact(
                         last.respondedAt(),
-                        last.liveness().after(silence, REPLACEMENT_WAIT),
+                        last.liveness().after(silence, REPLACEMENT_WAIT, Duration.ZERO),
                         false));
     }
 

@@ -143,7 +143,7 @@ final class ModelCluster {
             next =
                     new Contact(
                             last.respondedAt(),
-                            last.liveness().after(silence, REPLACEMENT_WAIT),
+                            last.liveness().after(silence, REPLACEMENT_WAIT, Duration.ZERO),
                             last.disk());
         }
         contacts.put(listed.nodeId(), next);
