@@ -40,6 +40,9 @@ class SettingReadersTest {
     /** The launcher and the parser read these flags before a record exists. */
     private static final Set<String> READ_EARLY = Set.of("--role", "--config");
 
+    /** Marks a field that its own record reads, in a method that the layout may never call. */
+    private static final String INDIRECT = " (indirect)";
+
     private record References(Set<String> classes, Set<String> components) {}
 
     private static final Map<String, References> BY_CLASS = new HashMap<>();
@@ -56,7 +59,10 @@ class SettingReadersTest {
                                                 setting.flags().stream()
                                                         .noneMatch(READ_EARLY::contains))
                                 .map(SettingReadersTest::component)
-                                .filter(name -> !read.contains(name)))
+                                .filter(
+                                        name ->
+                                                !read.contains(name)
+                                                        && !read.contains(name + INDIRECT)))
                 .as("read these settings, or add %s to their ignoredIn", layout)
                 .isEmpty();
     }
@@ -141,7 +147,7 @@ class SettingReadersTest {
             if (name.matches("<init>|toString")) continue;
             for (var element : method.code().orElseThrow()) {
                 if (element instanceof FieldInstruction field && !field.name().equalsString(name))
-                    found.components().add(type + "." + field.name());
+                    found.components().add(type + "." + field.name() + INDIRECT);
             }
         }
         return found;
