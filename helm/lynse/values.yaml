@@ -125,10 +125,10 @@ shard:
   settings: {}
   # CPU and memory for each shard pod. In addition to the heap and direct memory, allow for request bodies, quantized
   # vectors and the page cache. See docs/reference/limits.md.
-  # Without a memory request, a new workload requests its limit, and an installed workload keeps its request.
   resources:
     requests:
       cpu: 500m
+      memory: 2Gi
     limits:
       memory: 6Gi
   persistence:
@@ -196,10 +196,10 @@ coordinator:
   settings: {}
   # CPU and memory for each coordinator pod. Allow for request bodies, which are stored outside the heap. See
   # docs/reference/limits.md.
-  # Without a memory request, a new workload requests its limit, and an installed workload keeps its request.
   resources:
     requests:
       cpu: 250m
+      memory: 1Gi
     limits:
       memory: 3Gi
   # Pod anti-affinity between coordinators. `hard` requires different Kubernetes nodes, `soft` prefers them, and `none`
@@ -263,10 +263,10 @@ node:
   settings: {}
   # CPU and memory for each node pod. In addition to the heap and direct memory, allow for request bodies, quantized
   # vectors and the page cache. See docs/reference/limits.md.
-  # Without a memory request, a new workload requests its limit, and an installed workload keeps its request.
   resources:
     requests:
       cpu: 500m
+      memory: 2Gi
     limits:
       memory: 6Gi
   persistence:

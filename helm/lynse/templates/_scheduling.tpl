@@ -89,20 +89,3 @@ affinity: {{- .service.affinity | default (dict "podAntiAffinity" $rules) | toYa
 topologySpreadConstraints: {{- set . "whenUnsatisfiable" "ScheduleAnyway" | list | toYaml | nindent 2 }}
 {{- end }}
 {{- end -}}
-
-{{- /*
-Resources of a workload's container. Arguments: root, component, kind, name.
-Without a memory request, Kubernetes requests the limit, which is the amount that the process plans to use. An installed
-workload keeps its request, because a larger pod may not fit in its quota or on the machine that has its volume.
-*/ -}}
-{{- define "lynse.resources" -}}
-{{- $resources := (get .root.Values .component).resources | default dict | deepCopy -}}
-{{- if not (hasKey ($resources.requests | default dict) "memory") -}}
-{{- range lookup "apps/v1" .kind .root.Release.Namespace .name | dig "spec" "template" "spec" "containers" list -}}
-{{- if and (eq .name $.component) ((.resources).requests).memory -}}
-{{- $resources = merge $resources (dict "requests" (pick .resources.requests "memory")) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- toYaml $resources -}}
-{{- end -}}

@@ -96,7 +96,7 @@ spec:
             preStop:
               exec:
                 command: [sleep, {{ .Values.coordinator.preStopSeconds | quote }}]
-          resources: {{- include "lynse.resources" (dict "root" . "component" "coordinator" "kind" "Deployment" "name" (print $full "-coordinator")) | nindent 12 }}
+          resources: {{- toYaml .Values.coordinator.resources | nindent 12 }}
           volumeMounts:
             - name: cluster
               mountPath: /etc/lynse

@@ -118,7 +118,7 @@ spec:
                       timeout 5 wget -qO- "{{ include "lynse.scheme" . }}://127.0.0.1:$LYNSE_PORT/health"{{ if include "lynse.tlsSecret" . }} --no-check-certificate{{ end }} | grep -q '"degraded":true'; do
                       sleep 1
                     done
-          resources: {{- include "lynse.resources" (dict "root" . "component" "node" "kind" "StatefulSet" "name" (print $full "-node")) | nindent 12 }}
+          resources: {{- toYaml $node.resources | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data

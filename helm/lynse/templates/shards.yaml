@@ -83,7 +83,7 @@ spec:
               containerPort: {{ include "lynse.grpcPort" $ }}
               protocol: TCP
           {{- include "lynse.probes" (dict "root" $ "service" $.Values.shard) | nindent 10 }}
-          resources: {{- include "lynse.resources" (dict "root" $ "component" "shard" "kind" "StatefulSet" "name" $name) | nindent 12 }}
+          resources: {{- toYaml $.Values.shard.resources | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Checks the parts of the pod specs that decide whether, and where, Kubernetes runs the pods. */
@@ -118,29 +117,6 @@ class SchedulingChartIT {
             assertThat(hook.at("/spec/nodeSelector/pool").asText()).isEqualTo("front");
             assertThat(hook.at("/metadata/annotations/mesh").asText()).isEqualTo("none");
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "shards, shard, StatefulSet",
-        "shards, coordinator, Deployment",
-        "equal-nodes, node, StatefulSet"
-    })
-    void onlyANewWorkloadRequestsItsMemoryLimit(String layout, String component, String kind)
-            throws IOException {
-        String defaults = "layout=" + layout;
-        JsonNode resources = first(render(defaults), kind).findPath("resources");
-        assertThat(resources.at("/limits").has("memory")).isTrue();
-        assertThat(resources.at("/requests").has("memory")).as("defaults to the limit").isFalse();
-
-        String request = defaults + "," + component + ".resources.requests.memory=";
-        JsonNode installed = first(render(request + "2Gi"), kind);
-        String path =
-                "/apis/apps/v1/namespaces/space/%ss/%s"
-                        .formatted(kind.toLowerCase(Locale.ROOT), Manifests.name(installed));
-        assertThat(first(upgrade(path, installed, defaults), kind)).isEqualTo(installed);
-        JsonNode raised = first(upgrade(path, installed, request + "3Gi"), kind);
-        assertThat(raised.findPath("resources").at("/requests/memory").asText()).isEqualTo("3Gi");
     }
 
     @ParameterizedTest
