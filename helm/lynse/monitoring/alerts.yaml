@@ -96,7 +96,10 @@ groups:
   - name: lynse-data
     rules:
       - alert: LynseReplicaStale
-        expr: max by (release, group, node) (lynse_replica_state{state="stale",release=~".*"}) == 1
+        # On equal nodes, a stale replica of a complete group is a planned copy. LynseMoveStuck covers that case.
+        expr: >-
+          max by (release, group, node) (lynse_replica_state{state="stale",release=~".*"}) == 1
+            unless on (release, group) max by (release, group) (lynse_group_missing_members{release=~".*"}) == 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -107,13 +110,18 @@ groups:
         expr: >-
           max by (release, group) (lynse_replica_state{state="active",release=~".*"}) == 0
             and max by (release, group) (lynse_replica_state{release=~".*"}) == 1
+            unless on (release, group) max by (release, group) (lynse_group_missing_members{release=~".*"}) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Shard group {{ $labels.group }} has no in-sync replica"
           description: "The latest writes exist on only one disk, and the group cannot fail over. GET /cluster_info returns the state of each replica."
       - alert: LynseReplicaLags
-        expr: max by (release, group, node) (lynse_replication_lag_seconds{release=~".*"}) > 30
+        expr: >-
+          max by (release, group, node) (lynse_replication_lag_seconds{release=~".*"}) > 30
+            unless on (release, group, node) (
+              lynse_replica_moving{release=~".*"} == 1
+                and on (release, group) max by (release, group) (lynse_group_missing_members{release=~".*"}) == 0)
         for: 1m
         labels: {severity: warning}
         annotations:

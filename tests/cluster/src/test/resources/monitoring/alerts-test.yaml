@@ -145,6 +145,8 @@ tests:
     input_series:
       - {series: 'lynse_replica_state{group="sg0",node="n",state="stale"}', values: '1x20 0x20'}
       - {series: 'lynse_replica_state{group="sg0",node="n",state="active"}', values: '0x20 1x20'}
+      - {series: 'lynse_replica_state{group="planned",node="m",state="stale"}', values: '1x40'}
+      - {series: 'lynse_group_missing_members{group="planned"}', values: '0x40'}
     promql_expr_test:
       - {eval_time: 1m, expr: 'ALERTS{alertname="LynseReplicaStale", alertstate="firing"}'}
       - eval_time: 4m
@@ -160,6 +162,10 @@ tests:
       - {series: 'lynse_replica_state{group="sg0",node="n",state="stale"}', values: '0x4 1x16 0x20'}
       - {series: 'lynse_replica_state{group="alone",node="q",state="active"}', values: '0x40'}
       - {series: 'lynse_replica_state{group="alone",node="q",state="stale"}', values: '0x40'}
+      - {series: 'lynse_replica_state{group="planned",node="m",state="stale"}', values: '1x40'}
+      - {series: 'lynse_replica_state{group="planned",node="m",state="active"}', values: '0x40'}
+      - {series: 'lynse_group_missing_members{group="planned"}', values: '0x40'}
+      - {series: 'lynse_group_missing_members{group="sg0"}', values: '1x40'}
     promql_expr_test:
       - {eval_time: 1m30s, expr: 'ALERTS{alertname="LynseGroupWithoutReplica", alertstate="firing"}'}
       - eval_time: 4m
@@ -172,6 +178,9 @@ tests:
     input_series:
       - {series: 'lynse_replication_lag_seconds{group="sg0",node="p"}', values: '0x20'}
       - {series: 'lynse_replication_lag_seconds{group="sg0",node="n"}', values: '0x2 40x8 0x10'}
+      - {series: 'lynse_replication_lag_seconds{group="planned",node="m"}', values: '60x40'}
+      - {series: 'lynse_replica_moving{group="planned",node="m"}', values: '1x40'}
+      - {series: 'lynse_group_missing_members{group="planned"}', values: '0x40'}
     promql_expr_test:
       - {eval_time: 1m, expr: 'ALERTS{alertname="LynseReplicaLags", alertstate="firing"}'}
       - eval_time: 4m
