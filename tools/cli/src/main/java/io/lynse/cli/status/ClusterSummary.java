@@ -10,12 +10,9 @@ final class ClusterSummary {
 
     private ClusterSummary() {}
 
-    /**
-     * Returns the lines of the summary. Missing values are shown as {@code ?}.
-     *
-     * @param info the {@code params} of {@code /cluster_info}
-     */
-    static List<String> lines(JsonNode info) {
+    /** Returns the lines of the summary. Missing values are shown as {@code ?}. */
+    static List<String> lines(StatusSnapshot snapshot) {
+        JsonNode info = snapshot.info();
         var lines = new ArrayList<String>();
         lines.add(
                 "metadata version "
@@ -33,9 +30,9 @@ final class ClusterSummary {
                                     text(group, "primary"), health(group, text(group, "primary"))));
             for (JsonNode replica : group.path("replicas")) {
                 String uri = text(replica, "uri");
-                lines.add(
-                        "  replica  %s  %s  %s"
-                                .formatted(uri, health(group, uri), text(replica, "state")));
+                String state =
+                        snapshot.isPlannedCopy(group, uri) ? "copying" : text(replica, "state");
+                lines.add("  replica  %s  %s  %s".formatted(uri, health(group, uri), state));
             }
         }
         info.path("collections")
@@ -47,13 +44,6 @@ final class ClusterSummary {
                                                         name,
                                                         text(collection, "dim"),
                                                         text(collection, "index_mode"))));
-        // The two arrays are parallel. An older coordinator sends no codes.
-        JsonNode reasons = info.path("degraded_reasons");
-        JsonNode codes = info.path("degraded_codes");
-        for (int i = 0; i < reasons.size(); i++) {
-            String code = codes.has(i) ? "[" + text(codes.path(i)) + "] " : "";
-            lines.add("degraded: " + code + text(reasons.path(i)));
-        }
         return lines;
     }
 

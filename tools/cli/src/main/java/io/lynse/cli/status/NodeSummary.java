@@ -37,7 +37,7 @@ public final class NodeSummary {
      *
      * @param status the {@code data} of the response
      */
-    static List<String> lines(JsonNode status) {
+    static List<String> lines(JsonNode status, HealthLevel level) {
         var rows = new ArrayList<List<String>>(List.of(HEADER));
         String leader = "no leader";
         for (JsonNode node : status.path("nodes")) {
@@ -48,7 +48,7 @@ public final class NodeSummary {
         var lines = new ArrayList<String>();
         lines.add(
                 "cluster "
-                        + text(status, "status")
+                        + level.label()
                         + ", "
                         + count
                         + (count == 1 ? " node, " : " nodes, ")

@@ -22,10 +22,12 @@ final class StatusDetail {
         if (snapshot.isStandalone()) {
             lines.add(standaloneLine(status, snapshot.level()));
         } else {
-            lines.addAll(ClusterSummary.lines(snapshot.info()));
+            lines.addAll(ClusterSummary.lines(snapshot));
         }
+        lines.addAll(StatusScreen.problemLines(snapshot, false));
         // In other layouts, the groups already list every node.
-        if (snapshot.hasEqualNodes()) addSection(lines, NodeSummary.lines(status));
+        if (snapshot.hasEqualNodes())
+            addSection(lines, NodeSummary.lines(status, snapshot.level()));
         for (JsonNode node : status.path("nodes")) {
             addSection(
                     lines, MemoryTable.lines(node.path("id").asString("?"), node.path("memory")));

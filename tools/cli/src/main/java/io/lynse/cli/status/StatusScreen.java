@@ -36,12 +36,7 @@ final class StatusScreen {
      */
     static List<String> lines(StatusSnapshot snapshot, boolean wrap) {
         var top = new ArrayList<String>(List.of(headline(snapshot)));
-        for (JsonNode problem : snapshot.problems()) {
-            top.addAll(paragraphs(problem(problem), wrap));
-            String command = problem.path("command").asString("");
-            // A wrapped command could not be copied.
-            if (!command.isEmpty()) top.add(TerminalText.escape("  command: " + command));
-        }
+        top.addAll(problemLines(snapshot, wrap));
         var bottom = new ArrayList<>(paragraphs(totals(snapshot), wrap));
         bottom.addAll(suggestion(snapshot.status().path("reshard_suggestions"), wrap));
         int tableLines = LINES_MAX - height(top) - height(bottom) - 2;
@@ -52,6 +47,18 @@ final class StatusScreen {
             lines.add("");
         }
         lines.addAll(bottom);
+        return lines;
+    }
+
+    /** Returns the cause, the action and the command of each problem. */
+    static List<String> problemLines(StatusSnapshot snapshot, boolean wrap) {
+        var lines = new ArrayList<String>();
+        for (JsonNode problem : snapshot.problems()) {
+            lines.addAll(paragraphs(problem(problem), wrap));
+            String command = problem.path("command").asString("");
+            // A wrapped command could not be copied.
+            if (!command.isEmpty()) lines.add(TerminalText.escape("  command: " + command));
+        }
         return lines;
     }
 

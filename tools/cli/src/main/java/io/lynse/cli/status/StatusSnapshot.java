@@ -235,6 +235,11 @@ record StatusSnapshot(
                 .toList();
     }
 
+    /** Returns whether a member is being added for a move or for a higher replication factor. */
+    boolean isPlannedCopy(JsonNode group, String memberUri) {
+        return plannedTargets(group).contains(nodeName(memberUri));
+    }
+
     private List<String> plannedTargets(JsonNode group) {
         return status.path("moves")
                 .valueStream()

@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import java.util.List;
+
 class ClusterSummaryTest {
 
     @Test
@@ -18,7 +20,7 @@ class ClusterSummaryTest {
                                    "nodes": [{"uri": "http://b:2", "state": "unhealthy"}, {"uri": "http://a:1", "state": "healthy"}]}],
                  "degraded": true, "degraded_reasons": ["http://b:2 is unhealthy"], "degraded_codes": ["node_not_healthy"]}\
                 """;
-        assertThat(ClusterSummary.lines(JsonMapper.shared().readTree(info)))
+        assertThat(lines(JsonMapper.shared().readTree(info)))
                 .containsExactly(
                         "metadata version 12, 4096 buckets",
                         "group sg0, epoch 3",
@@ -26,13 +28,19 @@ class ClusterSummaryTest {
                         "  replica  http://b:2  unhealthy  stale",
                         "collection demo/packages, dimension 384, index FLAT-IP",
                         "degraded: [node_not_healthy] http://b:2 is unhealthy");
-        assertThat(ClusterSummary.lines(JsonMapper.shared().readTree("{}")))
+        assertThat(lines(JsonMapper.shared().readTree("{}")))
                 .containsExactly("metadata version ?, ? buckets");
     }
 
     @Test
     void summaryShowsProblemsOfCoordinatorThatSendsNoCodes() {
         JsonNode info = JsonMapper.shared().readTree("{\"degraded_reasons\": [\"a is down\"]}");
-        assertThat(ClusterSummary.lines(info)).endsWith("degraded: a is down");
+        assertThat(lines(info)).endsWith("degraded: a is down");
+    }
+
+    private static List<String> lines(JsonNode info) {
+        JsonNode missing = JsonMapper.shared().missingNode();
+        return StatusDetail.lines(
+                new StatusSnapshot(info, missing, missing, "", missing, missing, List.of()));
     }
 }

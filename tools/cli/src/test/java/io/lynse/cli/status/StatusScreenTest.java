@@ -141,6 +141,26 @@ class StatusScreenTest {
                         "moving g0 to node-2",
                         "adding a replica of g1 on node-2",
                         "g2 is catching up on node-2");
+        info.withArray("degraded_reasons").add("g0-9 is out of sync");
+        assertThat(String.join("\n", StatusDetail.lines(snapshot)))
+                .containsSubsequence("g0-9  ?  copying", "g1-9  ?  copying", "g2-9  ?  stale")
+                .doesNotContain("out of sync");
+    }
+
+    @Test
+    void theVerboseOutputHasTheSameHealthAndProblemsAsTheScreen() {
+        addCluster(-1);
+        status.put("status", "healthy");
+        health.put("status", "degraded")
+                .withArray("problems")
+                .addObject()
+                .put("code", "keys_differ")
+                .put("cause", "The keys files differ.");
+
+        assertThat(StatusDetail.lines(snapshot))
+                .contains(
+                        "degraded: [keys_differ] The keys files differ.",
+                        "cluster degraded, 10 nodes, leader node-0");
     }
 
     @Test
