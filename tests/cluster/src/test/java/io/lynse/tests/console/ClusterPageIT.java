@@ -12,6 +12,7 @@ import org.openqa.selenium.Keys;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** The console's Cluster page on a standalone node. */
@@ -39,6 +40,32 @@ class ClusterPageIT {
                         heap -> assertThat(heap).matches("[0-9.]+ [MG]iB"),
                         diskFree -> assertThat(diskFree).matches("[0-9.]+ [MGT]iB"));
         assertThat(browser.texts("main button, #groups, [role=alert]")).isEmpty();
+    }
+
+    @Test
+    void showsAPlannedCopyAsProgressUnlessItsMemberHasAFault() {
+        String script =
+                """
+                return Promise.all([
+                  import('./pages/cluster/model.js'), import('./pages/cluster/transfers.js'), import('./vendor/lit-html.js'),
+                ]).then(([{ clusterOf }, { moveList }, { render }]) =>
+                  [['move', 'healthy'], ['add', 'healthy'], ['catch_up', 'healthy'], ['move', 'unhealthy']].map(([kind, state]) => {
+                    const group = { name: 'g', nodes: [{ uri: 'n', state }], replicas: [{ uri: 'n', state: 'stale' }] };
+                    const cluster = clusterOf({ nodes: [], moves: [{ group: 'g', to: 'n', kind }] }, { shard_groups: [group] }, null);
+                    const list = document.createElement('div');
+                    render(moveList(cluster.moves), list);
+                    const [member] = cluster.groups[0].members;
+                    return `${list.querySelector('.grow').textContent}: ${member.state}, ${member.tone}`;
+                  }));
+                """;
+
+        assertThat(browser.open("#/cluster").driver().executeScript(script))
+                .isEqualTo(
+                        List.of(
+                                "Moving g to n: copying, info",
+                                "Adding a replica of g on n: copying, info",
+                                "g is catching up on n: stale, warning",
+                                "Moving g to n: down, critical"));
     }
 
     @Test

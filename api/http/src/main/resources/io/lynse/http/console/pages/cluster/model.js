@@ -47,7 +47,7 @@
  * @property {number | null} diskFreeBytes
  */
 
-/** @typedef {{group: string, to: string, done: number, total: number}} Move */
+/** @typedef {{group: string, to: string, kind?: string, done: number, total: number}} Move */
 /** @typedef {{layout: Layout, nodes: ClusterNode[], groups: Group[], moves: Move[]}} Cluster */
 
 const NATURAL_ORDER = new Intl.Collator('en', { numeric: true });
@@ -85,7 +85,7 @@ export function clusterOf(status, info, ownVersion) {
   /** @param {string} uri */
   const nodeOf = (uri) => hosts.find((host) => uri.startsWith(`${host.uri}/`))?.name ?? uri;
   const groups = (info?.shard_groups ?? [])
-    .map((group) => groupOf(group, nodeOf))
+    .map((group) => groupOf(group, nodeOf, plannedTargets(status, group)))
     .sort((a, b) => NATURAL_ORDER.compare(a.name, b.name));
   const members = groups.flatMap((group) => group.members);
   const nodes = status.nodes
@@ -121,13 +121,23 @@ function clusterNodeOf(node) {
 }
 
 /**
+ * Returns the nodes that receive an additional member of a group, which is no fault.
+ * @param {Status} status
+ * @param {InfoGroup} group
+ */
+function plannedTargets({ moves = [] }, { name }) {
+  return moves.filter(({ group, kind }) => group === name && (kind === 'move' || kind === 'add')).map(({ to }) => to);
+}
+
+/**
  * @param {InfoGroup} group
  * @param {(uri: string) => string} nodeOf
+ * @param {string[]} targets the nodes that receive a planned copy
  * @returns {Group}
  */
-function groupOf(group, nodeOf) {
+function groupOf(group, nodeOf, targets) {
   const members = group.nodes
-    .map((member) => memberOf(group, member, nodeOf(member.uri)))
+    .map((member) => memberOf(group, member, nodeOf(member.uri), targets))
     .sort((a, b) => Number(b.primary) - Number(a.primary) || NATURAL_ORDER.compare(a.node, b.node));
   return { name: group.name, epoch: group.primary_epoch, serving: group.leads, reason: group.reason, members };
 }
@@ -136,16 +146,17 @@ function groupOf(group, nodeOf) {
  * @param {InfoGroup} group
  * @param {InfoMember} member
  * @param {string} node
+ * @param {string[]} targets the nodes that receive a planned copy
  * @returns {Member}
  */
-function memberOf(group, member, node) {
+function memberOf(group, member, node, targets) {
   const primary = member.uri === group.primary;
   const replicaState = group.replicas.find((replica) => replica.uri === member.uri)?.state ?? 'active';
   const reachable = member.state === 'healthy';
   // An unreachable member's last report is outdated.
   const catchUp = reachable ? member.catch_up : null;
   const entries = reachable && !primary ? (member.lag ?? null) : null;
-  const [state, tone] = stateOf(group, member, replicaState);
+  const [state, tone] = stateOf(group, member, replicaState, targets.includes(node));
   return {
     uri: member.uri,
     node,
@@ -166,9 +177,11 @@ function memberOf(group, member, node) {
  * @param {InfoGroup} group
  * @param {InfoMember} member
  * @param {string} replicaState
+ * @param {boolean} planned whether the member is a planned copy
  * @returns {[string, Tone]}
  */
-function stateOf(group, member, replicaState) {
+function stateOf(group, member, replicaState, planned) {
+  if (planned && (member.state === 'unknown' || member.state === 'not_joined')) return ['copying', 'info'];
   if (member.state === 'unknown' || member.state === 'suspect') return [member.state, 'warning'];
   if (member.state !== 'healthy') {
     return [PROBE_LABELS.get(member.state) ?? member.state.replaceAll('_', ' '), 'critical'];
@@ -176,6 +189,7 @@ function stateOf(group, member, replicaState) {
   if (member.copy === 'uncertain') return ['disk error', 'critical'];
   if (member.copy === 'damaged' || member.copy === 'lost') return ['corrupt', 'critical'];
   if (member.uri === group.primary) return group.leads ? ['primary', 'info'] : ['not serving', 'critical'];
+  if (planned && !member.catch_up?.trouble) return ['copying', 'info'];
   if (member.catch_up) return ['rebuilding', 'warning'];
   if (replicaState === 'active') return ['in sync', 'good'];
   return [replicaState, replicaState === 'async' ? 'good' : 'warning'];
@@ -192,6 +206,7 @@ function movesOf(status, groups) {
     return status.moves.map((move) => ({
       group: move.group,
       to: move.to,
+      kind: move.kind,
       done: move.bytes_done,
       total: move.bytes_total,
     }));

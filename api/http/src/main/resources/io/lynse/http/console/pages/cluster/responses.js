@@ -7,7 +7,7 @@
  * @property {number} index_count
  * @property {number} pending_uploads
  * @property {{total: number}} events
- * @property {{group: string, to: string, bytes_done: number, bytes_total: number}[]} [moves]
+ * @property {{group: string, to: string, kind?: string, bytes_done: number, bytes_total: number}[]} [moves]
  * @property {ObjectStore} [object_store]
  * @property {{state: string, progress: string}} [restore]
  * @property {Resharding[]} [reshardings]

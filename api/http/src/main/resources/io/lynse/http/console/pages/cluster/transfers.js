@@ -18,17 +18,25 @@ export function moveList(moves) {
 }
 
 /** @param {Move} move the size is unknown unless a snapshot is being copied */
-function moveItem({ group, to, done, total }) {
-  const label = `${group} to ${to}`;
+function moveItem(move) {
+  const { done, total } = move;
+  const label = moveLabel(move);
   return html`
     <li>
       <div class="row">
         <span class="grow">${label}</span>
-        <span class="muted">${total > 0 ? `${formatBytes(done)} of ${formatBytes(total)}` : 'catching up'}</span>
+        <span class="muted">${total > 0 ? `${formatBytes(done)} of ${formatBytes(total)}` : 'in progress'}</span>
       </div>
       ${total > 0 ? html`<progress aria-label=${label} value=${done / total}></progress>` : nothing}
     </li>
   `;
+}
+
+/** @param {Move} move only equal nodes report the kind */
+function moveLabel({ group, to, kind }) {
+  if (kind === 'move') return `Moving ${group} to ${to}`;
+  if (kind === 'add') return `Adding a replica of ${group} on ${to}`;
+  return kind === 'catch_up' ? `${group} is catching up on ${to}` : `${group} to ${to}`;
 }
 
 /** @param {Status} status */
