@@ -20,6 +20,8 @@ x-node: &node
 x-environment: &environment
   # Three JVMs share one machine, so the heap is fixed. By default, each JVM would use a quarter of the memory.
   JDK_JAVA_OPTIONS: -Xmx1g -XX:MaxDirectMemorySize=2g
+  # Each container has its own host name, so the nodes would otherwise report separate machines.
+  LYNSE_MACHINE: docker-host
   # With an empty S3_BUCKET, the nodes use no object store.
   LYNSE_STORAGE_S3_BUCKET: ${S3_BUCKET-lynse}
   LYNSE_STORAGE_S3_ENDPOINT: http://s3:8333

@@ -23,6 +23,11 @@ x-service: &service
 x-memory: &memory
   JDK_JAVA_OPTIONS: -Xmx512m -XX:MaxDirectMemorySize=2g
 
+x-shard-environment: &shard-environment
+  <<: *memory
+  # Each container has its own host name, so the nodes would otherwise report separate machines.
+  LYNSE_MACHINE: docker-host
+
 x-shard: &shard
   <<: *service
   image: lynse-shard:local
@@ -46,22 +51,22 @@ services:
     build:
       <<: *build
       args: {SERVICE: lynse-shard-service, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
-    environment: {<<: *memory, LYNSE_PORT: "7638"}
+    environment: {<<: *shard-environment, LYNSE_PORT: "7638"}
     ports: ["127.0.0.1:7638:7638"]
     volumes: ["sg0-primary:/data"]
   sg0-replica:
     <<: *shard
-    environment: {<<: *memory, LYNSE_PORT: "7639"}
+    environment: {<<: *shard-environment, LYNSE_PORT: "7639"}
     ports: ["127.0.0.1:7639:7639"]
     volumes: ["sg0-replica:/data"]
   sg1-primary:
     <<: *shard
-    environment: {<<: *memory, LYNSE_PORT: "7640"}
+    environment: {<<: *shard-environment, LYNSE_PORT: "7640"}
     ports: ["127.0.0.1:7640:7640"]
     volumes: ["sg1-primary:/data"]
   sg1-replica:
     <<: *shard
-    environment: {<<: *memory, LYNSE_PORT: "7641"}
+    environment: {<<: *shard-environment, LYNSE_PORT: "7641"}
     ports: ["127.0.0.1:7641:7641"]
     volumes: ["sg1-replica:/data"]
 

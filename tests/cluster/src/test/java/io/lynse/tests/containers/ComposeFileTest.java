@@ -36,6 +36,14 @@ class ComposeFileTest {
     }
 
     @Test
+    void shardNodesReportOneMachine() throws IOException {
+        assertThat(lynseServices())
+                .filteredOn(service -> service.path("image").asText().startsWith("lynse-shard"))
+                .extracting(service -> service.at("/environment/LYNSE_MACHINE").asText())
+                .containsOnly("docker-host");
+    }
+
+    @Test
     void locallyBuiltImagesAreNeverPulled() throws IOException {
         assertThat(lynseServices())
                 .extracting(service -> service.path("pull_policy").asText())

@@ -46,6 +46,13 @@ class EqualNodesComposeFileTest {
     }
 
     @Test
+    void nodesReportOneMachine() {
+        assertThat(NODES)
+                .extracting(node -> config(node).flagDefaults().get("machine"))
+                .containsOnly("docker-host");
+    }
+
+    @Test
     void nodesStartTogetherWithSeparateVolumesAndNoPublishedPort() {
         for (String node : NODES) {
             assertThat(service(node).has("depends_on")).as(node).isFalse();
