@@ -54,8 +54,8 @@ class RollbackUpgradeRun {
                         "--storage-flush-threshold=8kb",
                         "--storage-upload-interval=5s")) {
             Path directory = cluster.directory();
-            Node first = cluster.node(0);
             cluster.withStore(storeIn(directory));
+            Node first = cluster.node(0);
             for (Node node : cluster.nodes()) node.startFrom(previous);
             for (Node node : cluster.nodes()) balancer.add(node.awaitReady().api());
             awaitHealthy(cluster);
