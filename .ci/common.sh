@@ -36,6 +36,24 @@ step() {
   [ $failed -eq $failed_before ]
 }
 
+# in_parallel FIRST SECOND: runs two functions that consist of steps. The output of FIRST is printed when both have ended.
+in_parallel() {
+  local results=target/parallel-steps failed_before=$failed name
+  rm -rf "$results" && mkdir -p "$results"
+  # The pipe carries no data. Unlike a background job, both of its sides stop at Ctrl-C.
+  record_steps "$1" "$results/$1" >"$results/log" 2>&1 | record_steps "$2" "$results/$2"
+  cat "$results/log"
+  for name in "$@"; do . "$results/$name" || failed=$((failed + 1)); done
+  [ $failed -eq $failed_before ]
+}
+
+# record_steps FUNCTION FILE: runs in a subshell, and writes the assignments that add its results to the parent's.
+record_steps() {
+  rows=() failed=0 skipped=0
+  "$1"
+  echo "rows+=(${rows[*]@Q}) failed=\$((failed + $failed)) skipped=\$((skipped + $skipped))" >"$2"
+}
+
 skip() {
   echo "skipped: $*" >&2
   return $SKIPPED
