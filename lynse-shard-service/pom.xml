@@ -11,7 +11,6 @@
   <description>The shard node: serves the engine over HTTP and gRPC, and replicates its log</description>
   <properties>
     <lynse.test.jvm>${lynse.jvm} --add-modules jdk.incubator.vector</lynse.test.jvm>
-    <lynse.test.jit>-XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.test.jit>
   </properties>
 
   <dependencies>

@@ -21,6 +21,8 @@ class SimulationDeterminismIT {
         Process other =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+UseSerialGC",
                                 "--add-modules",
                                 "jdk.incubator.vector",
                                 "-cp",
