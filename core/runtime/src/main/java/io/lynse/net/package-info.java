@@ -1,6 +1,6 @@
 /**
  * Calls between processes: whether the other process is running, whether a call reached the right
- * node, HTTP clients, and backoff.
+ * node, HTTP clients, backoff, and rate limits.
  */
 @NullMarked
 package io.lynse.net;

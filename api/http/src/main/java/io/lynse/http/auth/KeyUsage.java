@@ -5,6 +5,7 @@ import static io.lynse.http.auth.KeyQuota.Kind.INGEST_BYTES_PER_SECOND;
 import static io.lynse.http.auth.KeyQuota.Kind.REQUESTS_PER_SECOND;
 
 import io.lynse.http.error.HttpRejection;
+import io.lynse.net.TokenBucket;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,7 +22,6 @@ public final class KeyUsage {
     private final AtomicLongArray refusals = new AtomicLongArray(KeyQuota.Kind.values().length);
     private final AtomicInteger activeQueries = new AtomicInteger();
     private final String keyName;
-    private final LongSupplier nanoClock;
     private final TokenBucket requests;
     private final TokenBucket ingestBytes;
     private final TokenBucket freeRequests;
@@ -29,10 +29,9 @@ public final class KeyUsage {
 
     KeyUsage(String keyName, LongSupplier nanoClock) {
         this.keyName = keyName;
-        this.nanoClock = nanoClock;
-        requests = new TokenBucket(nanoClock.getAsLong());
-        freeRequests = new TokenBucket(nanoClock.getAsLong());
-        ingestBytes = new TokenBucket(nanoClock.getAsLong());
+        requests = new TokenBucket(Duration.ofSeconds(1), nanoClock);
+        freeRequests = new TokenBucket(Duration.ofSeconds(1), nanoClock);
+        ingestBytes = new TokenBucket(Duration.ofSeconds(1), nanoClock);
     }
 
     /**
@@ -64,7 +63,7 @@ public final class KeyUsage {
      */
     synchronized boolean tryAdmitFree(KeyQuota quota) {
         latestQuota = quota;
-        if (freeRequests.delay(FREE_REQUESTS_PER_SECOND, nanoClock.getAsLong()).isPositive())
+        if (freeRequests.delay(1, FREE_REQUESTS_PER_SECOND, FREE_REQUESTS_PER_SECOND).isPositive())
             return false;
         freeRequests.take(1);
         return true;
@@ -117,7 +116,8 @@ public final class KeyUsage {
     }
 
     private void require(KeyQuota quota, KeyQuota.Kind kind, TokenBucket bucket) {
-        Duration delay = bucket.delay(quota.limit(kind), nanoClock.getAsLong());
+        long limit = quota.limit(kind);
+        Duration delay = bucket.delay(1, limit, limit);
         if (delay.isPositive()) throw refuse(quota, kind, delay);
     }
 

@@ -1,6 +1,7 @@
 package io.lynse.qdrant.strict;
 
 import io.lynse.http.error.HttpRejection;
+import io.lynse.net.TokenBucket;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -8,14 +9,9 @@ import java.util.function.LongSupplier;
 
 /** A token bucket that holds the tokens of one minute, and starts full. Thread-safe. */
 final class RequestRateLimiter {
-    private static final double MINUTE_NANOS = 60e9;
-
     private final String exceeded;
     private final long tokensPerMinute;
-    private final LongSupplier clockNanos;
-
-    private double balance;
-    private long refilledAtNanos;
+    private final TokenBucket bucket;
 
     /**
      * Creates the limiter.
@@ -25,9 +21,7 @@ final class RequestRateLimiter {
     RequestRateLimiter(String kind, long tokensPerMinute, LongSupplier clockNanos) {
         this.exceeded = "Rate limiting exceeded: " + kind + " rate limit exceeded";
         this.tokensPerMinute = tokensPerMinute;
-        this.clockNanos = clockNanos;
-        balance = tokensPerMinute;
-        refilledAtNanos = clockNanos.getAsLong();
+        bucket = new TokenBucket(Duration.ofMinutes(1), clockNanos);
     }
 
     /** Throws a 429 unless the bucket has this many tokens. Takes none. */
@@ -41,14 +35,9 @@ final class RequestRateLimiter {
                             + ", request larger than rate limiter capacity, please try to split"
                             + " your request",
                     null);
-        long now = clockNanos.getAsLong();
-        balance =
-                Math.min(
-                        tokensPerMinute,
-                        balance + (now - refilledAtNanos) / MINUTE_NANOS * tokensPerMinute);
-        refilledAtNanos = now;
-        if (balance >= tokens) return;
-        long seconds = (long) Math.ceil((tokens - balance) * 60 / tokensPerMinute);
+        Duration delay = bucket.delay(tokens, tokensPerMinute, tokensPerMinute);
+        if (delay.isZero()) return;
+        long seconds = Math.ceilDiv(delay.toNanos(), 1_000_000_000);
         throw new HttpRejection(
                 429,
                 "rate_limited",
@@ -58,7 +47,7 @@ final class RequestRateLimiter {
                                 + " %ds",
                         exceeded,
                         tokens,
-                        Math.floor(balance * 10) / 10,
+                        Math.floor(bucket.balance() * 10) / 10,
                         seconds),
                 Duration.ofSeconds(seconds));
     }
@@ -66,10 +55,10 @@ final class RequestRateLimiter {
     /** Takes all of the tokens, or throws a 429 and takes none. */
     synchronized void take(long tokens) {
         require(tokens);
-        balance -= tokens;
+        bucket.take(tokens);
     }
 
     synchronized void refund(long tokens) {
-        balance += tokens;
+        bucket.take(-tokens);
     }
 }
