@@ -156,7 +156,7 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
         try {
             stream.catchUp(gate.deadline());
             permit.startFollowing();
-            stream.follow(permit.client::hasEnded, permit::mustStop);
+            stream.follow(permit.client::closeIfEnded, permit::mustStop);
         } catch (IncompleteRequestException disconnected) {
             throw disconnected;
         } catch (RuntimeException failure) {

@@ -9,7 +9,7 @@ import io.lynse.http.routetable.FilterScope;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.http.routetable.Trait;
-import io.lynse.http.tomcat.Disconnects;
+import io.lynse.http.tomcat.ClientSocket;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -64,7 +64,7 @@ public final class QueryFilter implements Filter {
                             Caller.quota(),
                             Caller.address(),
                             route.path(),
-                            Disconnects.of(in));
+                            ClientSocket.disconnectCheck(in));
         } catch (HttpRejection overQuota) {
             HttpErrors.write(in, out, overQuota);
             return;

@@ -2,47 +2,80 @@ package io.lynse.http.tomcat;
 
 import jakarta.servlet.ServletRequest;
 
+import org.apache.coyote.Request;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /**
- * The connection of a request with a long-lived response. The servlet API reports a disconnect only
- * when a write fails, and cannot end a blocked write.
+ * The connection of a request that is being served. The servlet API reports a disconnect only when
+ * a write fails, and cannot end a blocked write.
  */
 public final class ClientSocket {
 
-    /** The request attribute that holds Tomcat's socket. */
-    static final String ATTRIBUTE = ClientSocket.class.getName();
+    private static final String ATTRIBUTE = ClientSocket.class.getName();
 
+    private final Request request;
     private final SocketWrapperBase<?> socket;
     private final Thread requestThread = Thread.currentThread();
 
-    private ClientSocket(SocketWrapperBase<?> socket) {
+    private ClientSocket(Request request, SocketWrapperBase<?> socket) {
+        this.request = request;
         this.socket = socket;
     }
 
-    /** Returns the connection of a request that the calling thread serves. */
+    /** Must be called on the thread that serves the request. */
+    static void attach(Request request, SocketWrapperBase<?> socket) {
+        request.setAttribute(ATTRIBUTE, new ClientSocket(request, socket));
+    }
+
+    /** Returns the connection of an HTTP/1 request. */
     public static ClientSocket of(ServletRequest request) {
-        if (request.getAttribute(ATTRIBUTE) instanceof SocketWrapperBase<?> socket) {
-            return new ClientSocket(socket);
-        }
+        if (request.getAttribute(ATTRIBUTE) instanceof ClientSocket client) return client;
         throw new IllegalStateException("the request did not arrive through ApiProtocol");
     }
 
     /**
-     * Returns, without blocking, whether the connection has ended. A pipelined request also ends
-     * the connection, because this check consumes one of its bytes. Only the request's thread may
-     * call this method.
+     * Returns a non-blocking check of whether the client has abandoned a request of any protocol.
+     * Another thread may run the check, but only while the request is being served.
      */
-    public boolean hasEnded() {
-        try {
-            if (socket.read(false, new byte[1], 0, 1) == 0) return false;
-        } catch (IOException closed) {
-            // Tomcat reports the end of the stream as an exception.
+    public static BooleanSupplier disconnectCheck(ServletRequest request) {
+        if (request.getAttribute(ATTRIBUTE) instanceof ClientSocket client) {
+            // The request's thread reads from the socket until the end of the body.
+            return () -> client.request.isFinished() && client.hasEnded();
         }
-        socket.close();
-        return true;
+        if (request.getServletConnection() instanceof Http2Connection connection) {
+            int stream = Integer.parseInt(request.getProtocolRequestId());
+            return () -> connection.hasEnded(stream);
+        }
+        return () -> false;
+    }
+
+    /**
+     * Closes the connection and returns true if the client has disconnected. Does not block. Only
+     * the request's thread may call this method.
+     */
+    public boolean closeIfEnded() {
+        boolean ended = hasEnded();
+        if (ended) socket.close();
+        return ended;
+    }
+
+    /**
+     * A byte of a pipelined request returns to the socket's buffer. If the client disconnects after
+     * such a request, only a failed write shows the disconnect.
+     */
+    private boolean hasEnded() {
+        try {
+            var next = new byte[1];
+            int read = socket.read(false, next, 0, 1);
+            if (read > 0) socket.unRead(ByteBuffer.wrap(next));
+            return read < 0;
+        } catch (IOException closed) {
+            return true;
+        }
     }
 
     /** Closes the connection, and makes a blocked write fail. Any thread may call this method. */

@@ -62,8 +62,7 @@ final class SingleRequestProcessor extends Http11Processor {
      */
     @Override
     protected void parseHost(@Nullable MessageBytes header) {
-        request.setAttribute(ClientSocket.ATTRIBUTE, getSocketWrapper());
-        Disconnects.attach(request, getSocketWrapper());
+        ClientSocket.attach(request, getSocketWrapper());
         if (longQuery != null) request.queryString().setString(longQuery);
         String value = header == null || header.isNull() ? "" : header.toString();
         Matcher host = HOST.matcher(value);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -90,6 +91,31 @@ class TailRouteIT {
             assertThat(client.next()).isEqualTo("result {\"_raw\":\"late hit\"}");
             server.http.close();
             assertThat(client.next()).isEqualTo("close {\"reason\":\"server_shutdown\"}");
+        }
+    }
+
+    @Test
+    void aPipelinedRequestIsServedAfterTheSession() throws IOException {
+        URI uri = server.http.uri("/");
+        try (var socket = new Socket(uri.getHost(), uri.getPort())) {
+            socket.setSoTimeout(60_000);
+            var out = new PrintStream(socket.getOutputStream(), true, StandardCharsets.UTF_8);
+            var in =
+                    new BufferedReader(
+                            new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            out.print(
+                    "GET /api/v1/tail?q=" + encoded("| head 2") + " HTTP/1.1\r\nHost: db\r\n\r\n");
+            assertThat(in.lines().anyMatch("event: catchup_done"::equals)).isTrue();
+
+            out.print("GET /healthz HTTP/1.1\r\nHost: db\r\nConnection: close\r\n\r\n");
+            // The session checks its connection between the two results.
+            for (int i = 0; i < 2; i++) {
+                server.ingest("[{\"event\":\"hit\"}]");
+                assertThat(in.lines().anyMatch("event: result"::equals)).isTrue();
+            }
+
+            assertThat(in.lines().map(String::strip))
+                    .containsSubsequence("event: close", "HTTP/1.1 200");
         }
     }
 
