@@ -5,6 +5,7 @@ import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.coordinator.shardclient.PolledOwnerState;
 import io.lynse.model.cluster.RaftRole;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -39,11 +39,13 @@ final class QuorumMonitor implements AutoCloseable {
     private final String clusterId;
     private final Supplier<Set<NodeAddress>> nodes;
     private final Function<NodeAddress, OwnerClient> clients;
-    private final Thread thread;
+    private final PeriodicTask task =
+            new PeriodicTask("metadata-quorum", this::pause, this::refresh);
     private volatile QuorumHealth health;
     private volatile @Nullable NodeAddress followed;
     private final AtomicBoolean pollRequested = new AtomicBoolean();
-    private volatile boolean closed;
+    // How long the adopted states remain valid. Only the monitor's thread uses this field.
+    private long adoptedValidNanos;
     // Consecutive failures. Only the monitor's thread uses this field.
     private final Map<NodeAddress, Long> failedPolls = new HashMap<>();
 
@@ -76,7 +78,7 @@ final class QuorumMonitor implements AutoCloseable {
                                                         false))
                                 .toList(),
                         null);
-        this.thread = Thread.ofPlatform().daemon().name("metadata-owners").start(this::run);
+        task.startNow();
     }
 
     QuorumHealth health() {
@@ -95,26 +97,18 @@ final class QuorumMonitor implements AutoCloseable {
     /** Triggers an immediate poll, because a call to an owner failed. */
     void pollNow() {
         pollRequested.set(true);
-        LockSupport.unpark(thread);
+        task.wake();
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                long validNanos = pollRequested.getAndSet(false) ? 0 : adoptPolledStates();
-                if (validNanos > 0) {
-                    LockSupport.parkNanos(this, validNanos);
-                    continue;
-                }
-                poll();
-            } catch (RuntimeException unexpected) {
-                log.atError()
-                        .setCause(unexpected)
-                        .log("unexpected error in metadata quorum monitor");
-            }
-            LockSupport.parkNanos(
-                    this, (health.hasQuorum() ? POLL_INTERVAL : NO_QUORUM_POLL_INTERVAL).toNanos());
-        }
+    private void refresh() {
+        adoptedValidNanos = 0;
+        if (!pollRequested.getAndSet(false)) adoptedValidNanos = adoptPolledStates();
+        if (adoptedValidNanos <= 0) poll();
+    }
+
+    private Duration pause() {
+        if (adoptedValidNanos > 0) return Duration.ofNanos(adoptedValidNanos);
+        return health.hasQuorum() ? POLL_INTERVAL : NO_QUORUM_POLL_INTERVAL;
     }
 
     /**
@@ -153,7 +147,7 @@ final class QuorumMonitor implements AutoCloseable {
         Set<NodeAddress> candidates = nodes.get();
         OwnerSurvey survey = OwnerSurvey.of(before.addresses(), clients, CALL_TIMEOUT);
         QuorumHealth now = QuorumHealth.of(survey, before.addresses(), candidates, clusterId, null);
-        if (!now.hasQuorum()) {
+        if (!now.hasQuorum() && !task.isClosed()) {
             // Publish now, so that waiting requests need not wait for the wider search.
             health = now;
             var all = new LinkedHashSet<>(before.addresses());
@@ -166,7 +160,7 @@ final class QuorumMonitor implements AutoCloseable {
                             clusterId,
                             null);
         }
-        if (closed) return;
+        if (task.isClosed()) return;
         health = now;
         logChanges(before, now);
     }
@@ -202,12 +196,6 @@ final class QuorumMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        try {
-            thread.join();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
     }
 }

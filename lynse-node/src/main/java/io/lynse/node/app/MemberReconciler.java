@@ -5,6 +5,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
 import io.lynse.shard.host.HostException;
 import io.lynse.shard.host.ReplicaHost;
+import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,10 +26,9 @@ final class MemberReconciler implements AutoCloseable {
 
     private final MetadataAuthority authority;
     private final ReplicaHost host;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("lynse-member-reconciler").unstarted(this::run);
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-member-reconciler", Duration.ZERO, this::reconcileAndWait);
     private final ReentrantLock reconciling = new ReentrantLock();
-    private volatile boolean closed;
     private volatile @Nullable String notReadyReason = "has not created its replicas yet";
     private @Nullable String lastFailure;
 
@@ -43,7 +43,7 @@ final class MemberReconciler implements AutoCloseable {
      */
     void start() {
         apply(authority.image());
-        thread.start();
+        task.startNow();
     }
 
     /**
@@ -61,19 +61,20 @@ final class MemberReconciler implements AutoCloseable {
         notReadyReason = null;
     }
 
-    private void run() {
+    private void reconcileAndWait() {
         ClusterImage image = authority.image();
         // An unchanged image is applied again, so that the host retries what failed before.
-        while (!closed) {
+        try {
             reconcile(image);
-            image = authority.awaitNewer(image, Deadline.after(RETRY_INTERVAL));
+        } finally {
+            var _ = authority.awaitNewer(image, Deadline.after(RETRY_INTERVAL));
         }
     }
 
     private void reconcile(ClusterImage image) {
         reconciling.lock();
         try {
-            if (closed) return;
+            if (task.isClosed()) return;
             apply(image);
             lastFailure = null;
         } catch (HostException foreign) {
@@ -105,7 +106,7 @@ final class MemberReconciler implements AutoCloseable {
      */
     @Override
     public void close() throws InterruptedException {
-        closed = true;
+        task.close();
         if (reconciling.tryLock(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS))
             reconciling.unlock();
     }
