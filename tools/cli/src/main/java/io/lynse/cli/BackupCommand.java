@@ -1,5 +1,6 @@
 package io.lynse.cli;
 
+import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.TerminalText;
 
@@ -41,7 +42,7 @@ final class BackupCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Mixin private final AdminOptions server = new AdminOptions();
+    @Mixin private final ConnectionOptions server = new ConnectionOptions();
 
     @Override
     public void run() {

@@ -3,11 +3,11 @@ package io.lynse.cli;
 import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.adopt.AdoptionPrinter;
 import io.lynse.cli.adopt.Endpoint;
+import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TerminalText;
-import io.lynse.cli.client.TrustOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
@@ -53,31 +52,7 @@ final class ClusterCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(
-            names = "--url",
-            scope = ScopeType.INHERIT,
-            paramLabel = "URL",
-            description = "the URL of any coordinator or equal node; default ${DEFAULT-VALUE}")
-    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
-    private URI url;
-
-    @Option(
-            names = "--api-key",
-            scope = ScopeType.INHERIT,
-            paramLabel = "KEY",
-            defaultValue = "${env:LYNSE_API_KEY}",
-            description = "the coordinator's API key, if required (LYNSE_API_KEY)")
-    private @Nullable String apiKey;
-
-    @Mixin private final TrustOptions trust = new TrustOptions();
-
-    @Option(
-            names = {"-h", "--help"},
-            scope = ScopeType.INHERIT,
-            usageHelp = true,
-            description = "show this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
+    @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
     @Override
     public void run() {
@@ -157,7 +132,7 @@ final class ClusterCommand implements Runnable {
                                             + " nodes")
                     boolean confirmed,
             @Option(names = "--dry-run", description = "only show the effect") boolean dryRun) {
-        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect()) {
             new ReplicationFactorChange(client, this::print).run(factor, confirmed, dryRun);
             return 0;
         }
@@ -167,7 +142,7 @@ final class ClusterCommand implements Runnable {
             name = "finalize-upgrade",
             description =
                     "Enables all formats of this release on a cluster or a standalone node."
-                        + " Afterwards, a rollback is impossible.")
+                            + " Afterwards, a rollback is impossible.")
     int finalizeUpgrade() {
         try (var client = connect()) {
             JsonNode result = client.call("/cluster/finalize-upgrade", Map.of());
@@ -181,7 +156,8 @@ final class ClusterCommand implements Runnable {
         } catch (HttpStatusException failure) {
             if (!failure.isUnknownRoute()) throw failure;
             throw new CommandFailedException(
-                    url + " runs a release without finalize-upgrade. Upgrade every node first.",
+                    connection.url()
+                            + " runs a release without finalize-upgrade. Upgrade every node first.",
                     failure);
         }
     }
@@ -308,7 +284,7 @@ final class ClusterCommand implements Runnable {
                                         + " resharding")
                     boolean acceptDataLoss)
             throws InterruptedException {
-        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect()) {
             new RestoreMonitor(client, group, RESTORE_POLL_INTERVAL, spec.commandLine().getOut())
                     .run(acceptDataLoss);
             return 0;
@@ -330,7 +306,7 @@ final class ClusterCommand implements Runnable {
                             description = "end the drain, so that the node receives replicas again")
                     boolean cancel)
             throws InterruptedException {
-        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect()) {
             if (cancel) {
                 postNodeCommand(client, "drain", Map.of("node", node, "cancel", true));
                 print("drain of " + node + " cancelled");
@@ -357,7 +333,7 @@ final class ClusterCommand implements Runnable {
     int forget(
             @Parameters(paramLabel = "NODE", description = "the node's cluster.node_id")
                     String node) {
-        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect()) {
             postNodeCommand(client, "forget", Map.of("node", node));
             print(node + " removed from the cluster");
             return 0;
@@ -391,7 +367,11 @@ final class ClusterCommand implements Runnable {
                     "URI must have the form http://HOST:PORT or https://HOST:PORT");
         }
         try (var from = endpoint("source", source, sourceKey);
-                var to = endpoint("destination", url, apiKey)) {
+                var to =
+                        endpoint(
+                                "destination",
+                                connection.uri(spec.commandLine()),
+                                connection.key(spec.commandLine()))) {
             new Adoption(from, to, new AdoptionPrinter(line.getOut(), line.getErr())).run();
             return 0;
         }
@@ -400,20 +380,20 @@ final class ClusterCommand implements Runnable {
     private Endpoint endpoint(String side, URI server, @Nullable String key) {
         return new Endpoint(
                 side,
-                connect(server, key, ADOPTION_CALL_TIMEOUT),
-                new LogsClient(server, key, trust.context(spec.commandLine(), server)));
+                new LynseClient(
+                        server,
+                        key,
+                        ADOPTION_CALL_TIMEOUT,
+                        connection.tls(spec.commandLine(), server)),
+                new LogsClient(server, key, connection.tls(spec.commandLine(), server)));
     }
 
     LynseClient connect() {
-        return connect(url, apiKey, CALL_TIMEOUT);
-    }
-
-    private LynseClient connect(URI server, @Nullable String key, Duration timeout) {
-        return new LynseClient(server, key, timeout, trust.context(spec.commandLine(), server));
+        return connection.connect(spec.commandLine(), CALL_TIMEOUT);
     }
 
     private int post(String command, Map<String, Object> body) {
-        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect()) {
             print(client.runOperatorCommand(command, body));
             return 0;
         }
@@ -426,7 +406,7 @@ final class ClusterCommand implements Runnable {
         } catch (HttpStatusException failure) {
             if (!failure.isUnknownRoute()) throw failure;
             throw new CommandFailedException(
-                    url
+                    connection.url()
                             + " does not support cluster "
                             + command
                             + ", which requires nodes started with lynse server. Check --url. In a"

@@ -1,5 +1,6 @@
 package io.lynse.cli;
 
+import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TerminalText;
 
@@ -26,7 +27,7 @@ final class DropStreamCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Mixin private final AdminOptions server = new AdminOptions();
+    @Mixin private final ConnectionOptions server = new ConnectionOptions();
 
     @Parameters(paramLabel = "NAME", description = "the stream, which queries call an index")
     private String name = "";

@@ -69,6 +69,7 @@ import java.util.Map;
         footer = {
             "",
             "LYNSE_JAVA_OPTS adds JVM options, for example LYNSE_JAVA_OPTS=-Xmx2g.",
+            "LYNSE_URL is the default of --url.",
             "LYNSE_DEFAULT_PORT replaces 7637 as the default port."
         })
 public final class LynseMain implements Runnable {
@@ -99,10 +100,10 @@ public final class LynseMain implements Runnable {
         System.exit(exitCode);
     }
 
-    /** Runs a command with the default port of this environment, and returns the exit code. */
+    /** Runs a command with the default address of this environment, and returns the exit code. */
     static int execute(CommandLine line, Map<String, String> environment, String... arguments) {
         try {
-            line.setDefaultValueProvider(DefaultPort.of(environment));
+            line.setDefaultValueProvider(DefaultAddress.of(environment));
         } catch (IllegalArgumentException invalid) {
             line.getErr().println("lynse: " + invalid.getMessage());
             return CommandLine.ExitCode.USAGE;
@@ -111,7 +112,8 @@ public final class LynseMain implements Runnable {
     }
 
     static CommandLine commandLine() {
-        var line = new CommandLine(new LynseMain()).setDefaultValueProvider(DefaultPort.STANDARD);
+        var line =
+                new CommandLine(new LynseMain()).setDefaultValueProvider(DefaultAddress.STANDARD);
         line.getCommandSpec().version(ProductVersion.line());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line.setExecutionExceptionHandler(LynseMain::handleFailure).setUsageHelpWidth(110);

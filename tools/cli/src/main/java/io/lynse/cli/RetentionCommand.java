@@ -1,5 +1,6 @@
 package io.lynse.cli;
 
+import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TerminalText;
 import io.lynse.text.Quantities;
@@ -32,7 +33,7 @@ final class RetentionCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Mixin private final AdminOptions server = new AdminOptions();
+    @Mixin private final ConnectionOptions server = new ConnectionOptions();
 
     @Override
     public void run() {

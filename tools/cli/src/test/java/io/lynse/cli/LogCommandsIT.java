@@ -394,7 +394,7 @@ class LogCommandsIT {
                 LynseMain.commandLine()
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true)),
-                Map.of(DefaultPort.VARIABLE, String.valueOf(server.uri().getPort())),
+                Map.of(DefaultAddress.PORT_VARIABLE, String.valueOf(server.uri().getPort())),
                 arguments);
     }
 }

@@ -233,6 +233,24 @@ class NodeCommandsIT {
         assertThat(out.toString()).contains("n7 is no longer");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "cluster forget n1", "retention", "backup list", "query x"})
+    void urlVariableOverridesThePortButNotTheOption(String command) throws IOException {
+        try (var other = new StubCoordinator()) {
+            var environment =
+                    Map.of(
+                            "LYNSE_URL",
+                            other.uri().toString(),
+                            DefaultAddress.PORT_VARIABLE,
+                            String.valueOf(server.uri().getPort()));
+            runIn(environment, command.split(" "));
+            assertThat(other.requests()).isNotEmpty();
+            assertThat(server.requests()).isEmpty();
+            runIn(environment, (command + " --server=" + server.uri()).split(" "));
+            assertThat(server.requests()).isNotEmpty();
+        }
+    }
+
     @Test
     void urlOverridesTheDefaultPortBeforeAndAfterTheSubcommand() throws IOException {
         try (var other = new StubCoordinator().on("/cluster/forget", _ -> Response.ok("{}"))) {
@@ -247,7 +265,8 @@ class NodeCommandsIT {
     @ValueSource(
             strings = {"status --help", "demo --help", "cluster --help", "cluster drain --help"})
     void helpShowsTheDefaultPort(String arguments) {
-        assertThat(runIn(Map.of(DefaultPort.VARIABLE, "3100"), arguments.split(" "))).isZero();
+        assertThat(runIn(Map.of(DefaultAddress.PORT_VARIABLE, "3100"), arguments.split(" ")))
+                .isZero();
         assertThat(out.toString().replaceAll("\\s", "")).contains("3100").doesNotContain("7637");
         assertThat(runIn(Map.of(), arguments.split(" "))).isZero();
         assertThat(out.toString().replaceAll("\\s", "")).contains("7637");
@@ -256,9 +275,13 @@ class NodeCommandsIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "http", "0", "-1", "65536", "99999999999"})
     void invalidDefaultPortIsAUsageError(String value) {
-        assertThat(runIn(Map.of(DefaultPort.VARIABLE, value), "status", "--url=" + server.uri()))
+        assertThat(
+                        runIn(
+                                Map.of(DefaultAddress.PORT_VARIABLE, value),
+                                "status",
+                                "--url=" + server.uri()))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains(DefaultPort.VARIABLE);
+        assertThat(err.toString()).contains(DefaultAddress.PORT_VARIABLE);
     }
 
     /** Returns the responses in order from the status route, and then repeats the last one. */
@@ -293,7 +316,8 @@ class NodeCommandsIT {
     /** Runs a command whose default port is the port of the stub. */
     private int run(String... arguments) {
         return runIn(
-                Map.of(DefaultPort.VARIABLE, String.valueOf(server.uri().getPort())), arguments);
+                Map.of(DefaultAddress.PORT_VARIABLE, String.valueOf(server.uri().getPort())),
+                arguments);
     }
 
     private int runIn(Map<String, String> environment, String... arguments) {

@@ -186,6 +186,6 @@ class VectorCommandsIT {
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         String port = String.valueOf(server.uri().getPort());
-        return LynseMain.execute(line, Map.of(DefaultPort.VARIABLE, port), arguments);
+        return LynseMain.execute(line, Map.of(DefaultAddress.PORT_VARIABLE, port), arguments);
     }
 }

@@ -184,6 +184,7 @@ class ConfigMistakesTest {
         "LYNSE_RETENTION_SERVICE_PORT_HTTP, 80",
         "LYNSE_PORT_3100_TCP_ADDR, 10.0.0.1",
         "LYNSE_CLUSTER_STATE, state.json",
+        "LYNSE_URL, http://127.0.0.1:3100",
         "LYNSE_JAVA_OPTS, -Xmx1g",
         "LYNXDB_TOKEN, a",
         "LYNXDB_TLS_SKIP_VERIFY, true"

@@ -1,5 +1,6 @@
 package io.lynse.tests.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -8,6 +9,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.sun.management.OperatingSystemMXBean;
 import com.tngtech.archunit.lang.ArchRule;
+
+import io.lynse.net.ExponentialBackoff;
+import io.lynse.net.HttpClients;
+import io.lynse.net.Retries;
 
 import java.time.Clock;
 import java.time.Instant;
@@ -167,24 +172,30 @@ final class ArchitectureRules {
                                 .should()
                                 .onlyDependOnClassesThat(
                                         resideInAnyPackage(
-                                                "java..",
-                                                "javax.net.ssl..",
-                                                "jdk.incubator.vector..",
-                                                "picocli..",
-                                                "de.siegmar.fastcsv..",
-                                                "tools.jackson..",
-                                                "com.fasterxml.jackson.annotation..",
-                                                "org.jspecify..",
-                                                layout.packagesUnder("cli"),
-                                                // Ingest splits files by the server's own rules.
-                                                layout.packagesUnder("events.model"),
-                                                layout.packagesUnder("events.extract"),
-                                                layout.packagesUnder("events.query"),
-                                                layout.packagesUnder("files"),
-                                                layout.packagesUnder("text"),
-                                                layout.packagesUnder("model"),
-                                                layout.packagesUnder("error"),
-                                                layout.packagesUnder("wire"))),
+                                                        "java..",
+                                                        "javax.net.ssl..",
+                                                        "jdk.incubator.vector..",
+                                                        "picocli..",
+                                                        "de.siegmar.fastcsv..",
+                                                        "tools.jackson..",
+                                                        "com.fasterxml.jackson.annotation..",
+                                                        "org.jspecify..",
+                                                        layout.packagesUnder("cli"),
+                                                        // Ingest splits files by the server's own
+                                                        // rules.
+                                                        layout.packagesUnder("events.model"),
+                                                        layout.packagesUnder("events.extract"),
+                                                        layout.packagesUnder("events.query"),
+                                                        layout.packagesUnder("files"),
+                                                        layout.packagesUnder("text"),
+                                                        layout.packagesUnder("model"),
+                                                        layout.packagesUnder("error"),
+                                                        layout.packagesUnder("wire"))
+                                                .or(
+                                                        belongToAnyOf(
+                                                                HttpClients.class,
+                                                                Retries.class,
+                                                                ExponentialBackoff.class))),
                         "CommandWithGrpc"));
     }
 

@@ -41,7 +41,10 @@ public final class ClusterBenchCommand implements Callable<Integer> {
             names = "--url",
             paramLabel = "URL",
             required = true,
-            description = "address of a node or coordinator, such as http://127.0.0.1:7637")
+            defaultValue = "${env:LYNSE_URL}",
+            description =
+                    "address of a node or coordinator, such as http://127.0.0.1:7637; default:"
+                            + " LYNSE_URL")
     private @Nullable URI url;
 
     @Option(

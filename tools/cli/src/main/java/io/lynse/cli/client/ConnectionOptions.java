@@ -11,6 +11,8 @@ import picocli.CommandLine.ScopeType;
 import java.net.URI;
 import java.time.Duration;
 
+import javax.net.ssl.SSLContext;
+
 /** The options that select a server and its API key. Subcommands inherit them. */
 public final class ConnectionOptions {
 
@@ -18,8 +20,9 @@ public final class ConnectionOptions {
             names = "--url",
             scope = ScopeType.INHERIT,
             paramLabel = "URL",
-            description = "the URL of any node or coordinator; default ${DEFAULT-VALUE}")
-    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
+            description =
+                    "the URL of any node or coordinator (LYNSE_URL); default ${DEFAULT-VALUE}")
+    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultAddress
     private String url;
 
     // As a second name of --url, the longer name would replace --url in every error message.
@@ -60,19 +63,32 @@ public final class ConnectionOptions {
         return new LynseClient(uri, key(command), callTimeout, trust.context(command, uri));
     }
 
-    private @Nullable String key(CommandLine command) {
+    /** Returns the selected URL, for messages. */
+    public String url() {
+        return server == null ? url : server;
+    }
+
+    /** Returns the TLS context for another server of the command, or null for the JVM's default. */
+    public @Nullable SSLContext tls(CommandLine command, URI other) {
+        return trust.context(command, other);
+    }
+
+    /** Validates and returns the API key. */
+    public @Nullable String key(CommandLine command) {
         if (apiKey != null && !isHeaderValue(apiKey)) {
             throw new ParameterException(command, "the API key must be printable ASCII");
         }
         return apiKey == null || apiKey.isEmpty() ? null : apiKey;
     }
 
-    private URI uri(CommandLine command) {
+    /** Validates and returns the URL. */
+    public URI uri(CommandLine command) {
         if (server != null && command.getParseResult().hasMatchedOption("--url")) {
             throw new ParameterException(command, "--url and --server cannot be combined");
         }
-        String address = server == null ? url : server;
-        String invalid = "--url must have the form http://HOST:PORT or https://HOST:PORT";
+        String address = url();
+        String invalid =
+                "LYNSE_URL or --url must have the form http://HOST:PORT or https://HOST:PORT";
         URI uri;
         try {
             uri = URI.create(address);

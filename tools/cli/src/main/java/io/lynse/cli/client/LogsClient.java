@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -25,7 +24,7 @@ import java.util.function.Predicate;
 
 import javax.net.ssl.SSLContext;
 
-/** A client for the log routes under {@code /api/v1}. Calls throw {@link LogRequestException}. */
+/** A client for the log routes. Calls throw {@link LogRequestException}. */
 public final class LogsClient implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -77,8 +76,7 @@ public final class LogsClient implements AutoCloseable {
     }
 
     private final URI base;
-    private final @Nullable String apiKey;
-    private final HttpClient http;
+    private final Connection http;
 
     /**
      * Creates a client.
@@ -95,13 +93,7 @@ public final class LogsClient implements AutoCloseable {
      */
     public LogsClient(URI base, @Nullable String apiKey, @Nullable SSLContext tls) {
         this.base = base;
-        this.apiKey = apiKey;
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_TIMEOUT);
-        if (tls != null) builder.sslContext(tls);
-        this.http = builder.build();
+        this.http = new Connection(base, apiKey, CONNECT_TIMEOUT, tls);
     }
 
     /**
@@ -118,7 +110,8 @@ public final class LogsClient implements AutoCloseable {
                         .POST(BodyPublishers.ofByteArray(batch));
         headers.forEach(request::header);
         try {
-            HttpResponse<InputStream> response = sendUnchecked(request.build());
+            HttpResponse<InputStream> response =
+                    http.send(request.build(), BodyHandlers.ofInputStream());
             long accepted = 0;
             // If every event is invalid, the status is 400. Later batches can still be valid.
             long failed = response.headers().firstValueAsLong("X-Lynse-Refused").orElse(0);
@@ -134,6 +127,26 @@ public final class LogsClient implements AutoCloseable {
                     failed,
                     response.headers().firstValueAsLong("X-Lynse-Without-Timestamp"),
                     response.headers().firstValue(LINE_CONTEXT_HEADER).orElse(null));
+        } catch (IOException failure) {
+            throw LogRequestException.ofConnection(base, failure);
+        }
+    }
+
+    /** Stores the JSON body of a Loki push request, which has the given number of entries. */
+    public IngestResult push(byte[] body, long entries, Map<String, String> headers) {
+        HttpRequest.Builder request =
+                http.request("/loki/api/v1/push", INGEST_TIMEOUT)
+                        .header("Content-Type", "application/json")
+                        .POST(BodyPublishers.ofByteArray(body));
+        headers.forEach(request::header);
+        try {
+            var response = http.send(request.build(), BodyHandlers.ofInputStream());
+            long failed = response.headers().firstValueAsLong("X-Lynse-Refused").orElse(0);
+            if (failed == 0) requireSuccess(response);
+            response.body().close();
+            if (failed == 0 && response.statusCode() != 204)
+                throw LogRequestException.ofUnexpectedBody(base, "HTTP " + response.statusCode());
+            return new IngestResult(entries - failed, failed, OptionalLong.of(0), null);
         } catch (IOException failure) {
             throw LogRequestException.ofConnection(base, failure);
         }
@@ -245,7 +258,7 @@ public final class LogsClient implements AutoCloseable {
 
     @Override
     public void close() {
-        http.shutdownNow();
+        http.close();
     }
 
     private HttpRequest post(String path, Map<String, ?> body) {
@@ -256,8 +269,7 @@ public final class LogsClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path, Duration timeout) {
-        var builder = HttpRequest.newBuilder(base.resolve("/api/v1" + path)).timeout(timeout);
-        return apiKey == null ? builder : builder.header("Authorization", "Bearer " + apiKey);
+        return http.request("/api/v1" + path, timeout);
     }
 
     private JsonNode envelope(HttpResponse<InputStream> response) throws IOException {
@@ -271,16 +283,7 @@ public final class LogsClient implements AutoCloseable {
     }
 
     private HttpResponse<InputStream> send(HttpRequest request) throws IOException {
-        return requireSuccess(sendUnchecked(request));
-    }
-
-    private HttpResponse<InputStream> sendUnchecked(HttpRequest request) throws IOException {
-        try {
-            return http.send(request, BodyHandlers.ofInputStream());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", interrupted);
-        }
+        return requireSuccess(http.send(request, BodyHandlers.ofInputStream()));
     }
 
     private static HttpResponse<InputStream> requireSuccess(HttpResponse<InputStream> response)

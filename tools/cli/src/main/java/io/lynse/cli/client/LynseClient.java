@@ -1,5 +1,7 @@
 package io.lynse.cli.client;
 
+import static io.lynse.cli.client.LogsClient.encode;
+
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.core.JacksonException;
@@ -8,8 +10,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -43,9 +42,8 @@ public final class LynseClient implements AutoCloseable {
     private static final String BINARY_TYPE = "application/octet-stream";
 
     private final URI base;
-    private final @Nullable String apiKey;
     private final Duration timeout;
-    private final HttpClient http;
+    private final Connection http;
 
     /**
      * Creates a client.
@@ -65,16 +63,8 @@ public final class LynseClient implements AutoCloseable {
     public LynseClient(
             URI base, @Nullable String apiKey, Duration timeout, @Nullable SSLContext tls) {
         this.base = base;
-        this.apiKey = apiKey;
         this.timeout = timeout;
-        // The services use HTTP/1.1, so an HTTP/2 upgrade attempt would only add overhead.
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(timeout)
-                        .executor(Executors.newVirtualThreadPerTaskExecutor());
-        if (tls != null) builder.sslContext(tls);
-        this.http = builder.build();
+        this.http = new Connection(base, apiKey, timeout, tls);
     }
 
     /**
@@ -112,7 +102,7 @@ public final class LynseClient implements AutoCloseable {
             throw failure;
         } catch (JacksonException notJson) {
             throw new HttpStatusException(
-                    path, 200, "the body is not JSON. Check --url.", apiKey != null);
+                    path, 200, "the body is not JSON. Check --url.", http.hasKey());
         }
     }
 
@@ -134,7 +124,7 @@ public final class LynseClient implements AutoCloseable {
         return params(exchange(json(path, JSON.writeValueAsString(body))));
     }
 
-    /** Like {@link #call}, but retries matching failures through {@link Retry#run}. */
+    /** Like {@link #call}, but retries matching failures through {@link Retry}. */
     public JsonNode callWithRetry(
             String path, Map<String, ?> body, Predicate<HttpStatusException> retryable) {
         return Retry.get(retryable, () -> call(path, body));
@@ -277,7 +267,7 @@ public final class LynseClient implements AutoCloseable {
 
     @Override
     public void close() {
-        http.shutdownNow();
+        http.close();
     }
 
     /** Returns a mutable request body that names the collection. */
@@ -298,10 +288,6 @@ public final class LynseClient implements AutoCloseable {
                 + dim;
     }
 
-    private static String encode(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
-    }
-
     private HttpRequest json(String path, String body) {
         return request(path)
                 .header("Content-Type", JSON_TYPE)
@@ -317,8 +303,7 @@ public final class LynseClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        var builder = HttpRequest.newBuilder(base.resolve(path)).timeout(timeout);
-        return apiKey == null ? builder : builder.header("Authorization", "Bearer " + apiKey);
+        return http.request(path, timeout);
     }
 
     private byte[] exchange(HttpRequest request) {
@@ -327,16 +312,13 @@ public final class LynseClient implements AutoCloseable {
             response = http.send(request, BodyHandlers.ofByteArray());
         } catch (IOException failure) {
             throw new LynseUnreachable(base, failure);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new LynseUnreachable(base, interrupted);
         }
         if (response.statusCode() != 200 && response.statusCode() != 204) {
             throw new HttpStatusException(
                     request.uri().getPath(),
                     response.statusCode(),
                     errorText(response.body()),
-                    apiKey != null);
+                    http.hasKey());
         }
         return response.body();
     }

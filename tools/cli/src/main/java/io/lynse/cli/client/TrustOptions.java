@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 
 /** The option that adds a private CA to the JVM trust store. */
-public final class TrustOptions {
+final class TrustOptions {
 
     @Option(
             names = "--tls-authority",
@@ -31,7 +31,7 @@ public final class TrustOptions {
      *
      * @throws ParameterException if the file is unreadable or has no valid certificate
      */
-    public @Nullable SSLContext context(CommandLine command, URI server) {
+    @Nullable SSLContext context(CommandLine command, URI server) {
         if (authority == null
                 || authority.isEmpty()
                 || !"https".equalsIgnoreCase(server.getScheme())) {

@@ -56,7 +56,7 @@ public final class DemoCommand implements Callable<Integer> {
             description =
                     "the coordinator's port; the shard nodes use the next four ports, and each"
                         + " node's gRPC port is its HTTP port plus 10000; default ${DEFAULT-VALUE}")
-    private int port; // the default comes from DefaultPort
+    private int port; // the default comes from DefaultAddress
 
     @Option(
             names = {"-h", "--help"},

@@ -84,16 +84,18 @@ final class Loader {
     // A batch that was rejected with a temporary error was not written, so a retry is safe.
     private void send(int dim, RowChunk chunk) {
         ByteBuffer payload = encodeFields(chunk.texts());
-        Retry.run(
+        Retry.get(
                 HttpStatusException::isTemporary,
-                () ->
-                        client.addHalfFloats(
-                                target,
-                                dim,
-                                chunk.firstId(),
-                                chunk.rows(),
-                                chunk.vectors(),
-                                payload.duplicate()));
+                () -> {
+                    client.addHalfFloats(
+                            target,
+                            dim,
+                            chunk.firstId(),
+                            chunk.rows(),
+                            chunk.vectors(),
+                            payload.duplicate());
+                    return true;
+                });
     }
 
     /** Encodes the name, section and description of each row as an LDBF1 payload. */

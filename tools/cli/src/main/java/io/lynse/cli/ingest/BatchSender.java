@@ -4,6 +4,7 @@ import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LogsClient.IngestResult;
 import io.lynse.cli.client.LogsClient.IngestRoute;
+import io.lynse.cli.client.Retry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Sends batches of events. All attempts of a batch share one idempotency key. */
+/** Sends batches of events. A retry of a batch stores nothing twice. */
 public final class BatchSender {
-
-    private static final long BACKOFF_MILLIS_MIN = 100;
-    private static final long BACKOFF_MILLIS_MAX = 5_000;
 
     private final LogsClient client;
     private final Map<String, String> headers;
@@ -53,41 +52,27 @@ public final class BatchSender {
      * @throws LogRequestException a permanent failure, or the last failure before the timeout
      */
     IngestResult send(IngestRoute route, byte[] batch, @Nullable String lineContext) {
+        String key = UUID.randomUUID().toString();
         var batchHeaders = new HashMap<>(headers);
         if (lineContext != null) batchHeaders.put(LogsClient.LINE_CONTEXT_HEADER, lineContext);
-        return sendWithKey(route, batch, batchHeaders, UUID.randomUUID().toString());
+        return retry(() -> client.ingest(route, batch, batchHeaders, key));
     }
 
     /** Sends a JSON array of events in the form in which a query returns them. */
     public IngestResult sendVerbatim(byte[] events, String idempotencyKey) {
-        return sendWithKey(IngestRoute.VERBATIM, events, headers, idempotencyKey);
+        return retry(() -> client.ingest(IngestRoute.VERBATIM, events, headers, idempotencyKey));
     }
 
-    private IngestResult sendWithKey(
-            IngestRoute route, byte[] batch, Map<String, String> batchHeaders, String key) {
-        long deadlineNanos = 0;
-        long backoffMillis = BACKOFF_MILLIS_MIN;
-        for (boolean first = true; ; first = false) {
-            try {
-                return client.ingest(route, batch, batchHeaders, key);
-            } catch (LogRequestException failure) {
-                if (first) deadlineNanos = System.nanoTime() + retryTimeout.toNanos();
-                long remainingMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
-                if (!failure.isTemporary() || remainingMillis <= 0) throw failure;
-                if (first) {
-                    warnings.accept(
-                            "retrying for up to %d s: %s"
-                                    .formatted(retryTimeout.toSeconds(), failure.getMessage()));
-                }
-                long delayMillis = Math.max(backoffMillis, failure.retryAfter().toMillis());
-                try {
-                    Thread.sleep(Math.min(delayMillis, remainingMillis));
-                } catch (InterruptedException interrupted) {
-                    Thread.currentThread().interrupt();
-                    throw failure;
-                }
-                backoffMillis = Math.min(2 * backoffMillis, BACKOFF_MILLIS_MAX);
-            }
-        }
+    /** Sends a Loki push request. The server recognizes repeated entries by their content. */
+    IngestResult push(byte[] body, long entries) {
+        return retry(() -> client.push(body, entries, headers));
+    }
+
+    private IngestResult retry(Supplier<IngestResult> call) {
+        return Retry.get(
+                retryTimeout,
+                failure -> failure instanceof LogRequestException request && request.isTemporary(),
+                warnings,
+                call);
     }
 }

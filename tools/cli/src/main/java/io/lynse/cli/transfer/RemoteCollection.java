@@ -1,9 +1,9 @@
 package io.lynse.cli.transfer;
 
-import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.LynseUnreachable;
+import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.client.TerminalText;
 import io.lynse.model.ElementType;
@@ -27,8 +27,6 @@ final class RemoteCollection {
 
     /** Exceeds the server's default request timeout, so that the server's error arrives first. */
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(330);
-
-    private static final long BACKOFF_MILLIS_MAX = 2000;
 
     private final LynseClient client;
     private final Target target;
@@ -96,37 +94,20 @@ final class RemoteCollection {
     }
 
     private <T> T retrying(Supplier<T> call) {
-        long firstFailureNanos = 0;
-        for (int attempt = 0; ; attempt++) {
-            try {
-                T result = call.get();
-                responded = true;
-                return result;
-            } catch (HttpStatusException | LynseUnreachable failure) {
-                // If the server has never responded, the URL is probably wrong.
-                boolean temporary =
-                        failure instanceof HttpStatusException status
-                                ? status.isRetryableIfIdempotent() || status.isBadGateway()
-                                : responded;
-                if (attempt == 0) firstFailureNanos = System.nanoTime();
-                if (!temporary || System.nanoTime() - firstFailureNanos >= retryTimeout.toNanos()) {
-                    throw failure;
-                }
-                if (attempt == 0) {
-                    warnings.accept(
-                            "retrying for up to %d s: %s"
-                                    .formatted(
-                                            retryTimeout.toSeconds(),
-                                            TerminalText.escape(
-                                                    String.valueOf(failure.getMessage()))));
-                }
-            }
-            try {
-                Thread.sleep(Math.min(BACKOFF_MILLIS_MAX, 100L << Math.min(attempt, 10)));
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new CommandFailedException("interrupted", interrupted);
-            }
-        }
+        T result =
+                Retry.get(
+                        retryTimeout,
+                        this::isTemporary,
+                        text -> warnings.accept(TerminalText.escape(text)),
+                        call);
+        responded = true;
+        return result;
+    }
+
+    private boolean isTemporary(RuntimeException failure) {
+        if (failure instanceof HttpStatusException status)
+            return status.isRetryableIfIdempotent() || status.isBadGateway();
+        // If the server has never responded, the URL is probably wrong.
+        return failure instanceof LynseUnreachable && responded;
     }
 }

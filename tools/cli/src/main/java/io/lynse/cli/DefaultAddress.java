@@ -9,40 +9,41 @@ import picocli.CommandLine.Model.OptionSpec;
 import java.util.Map;
 
 /** Supplies the defaults of {@code --url} and {@code --port} for all commands. */
-record DefaultPort(int port) implements IDefaultValueProvider {
+record DefaultAddress(int port, String url) implements IDefaultValueProvider {
 
-    static final String VARIABLE = "LYNSE_DEFAULT_PORT";
-    static final DefaultPort STANDARD = new DefaultPort(7637);
+    static final String PORT_VARIABLE = "LYNSE_DEFAULT_PORT";
+    static final String URL_VARIABLE = "LYNSE_URL";
+    static final DefaultAddress STANDARD = of(Map.of());
 
     private static final int PORT_MAX = 65_535;
 
     /**
-     * Returns the port that {@value #VARIABLE} names, or the standard port if the variable is
-     * unset.
+     * Reads {@value #PORT_VARIABLE} and {@value #URL_VARIABLE}. The URL is validated when it is
+     * used.
      *
-     * @throws IllegalArgumentException if the value is not a port number
+     * @throws IllegalArgumentException if the port is invalid
      */
-    static DefaultPort of(Map<String, String> environment) {
-        String value = environment.get(VARIABLE);
-        if (value == null) return STANDARD;
+    static DefaultAddress of(Map<String, String> environment) {
+        String value = environment.getOrDefault(PORT_VARIABLE, "7637");
         int port = value.matches("[0-9]{1,5}") ? Integer.parseInt(value) : 0;
         if (port < 1 || port > PORT_MAX) {
             throw new IllegalArgumentException(
-                    VARIABLE
+                    PORT_VARIABLE
                             + " must be a port from 1 to "
                             + PORT_MAX
                             + ", not '"
                             + value
                             + "'. Correct or unset the variable.");
         }
-        return new DefaultPort(port);
+        String url = environment.getOrDefault(URL_VARIABLE, "").strip();
+        return new DefaultAddress(port, url.isEmpty() ? "http://127.0.0.1:" + port : url);
     }
 
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
         if (!(argument instanceof OptionSpec option)) return null;
         return switch (option.longestName()) {
-            case "--url" -> "http://127.0.0.1:" + port;
+            case "--url" -> url;
             case "--port" -> String.valueOf(port);
             default -> null;
         };
