@@ -31,6 +31,11 @@ class LogCommandsIT {
     private static final String QUERY = "/api/v1/query";
     private static final String STREAM = "/api/v1/query/stream";
     private static final String TAIL = "/api/v1/tail";
+    private static final String PUSH = "/loki/api/v1/push";
+    private static final String EXPORT =
+            """
+            {"labels":{"__stream_shard__":"1","app":"a\\"\\u0001","env":"p","trace":"7"},"line":" x\\ny","timestamp":"2026-01-01T01:00:00.000000001+01:00"}
+            """;
     private static final String EVENT =
             "{\"_time\":\"T\",\"_raw\":\"a\\u001b[2J\",\"index\":\"main\",\"_source\":\"http\",\"_sourcetype\":\"raw\"}";
 
@@ -103,6 +108,52 @@ class LogCommandsIT {
                 .extracting(Request::text)
                 .containsExactly("one\ntwo\n", "one\ntwo\n");
         assertThat(idempotencyKeys()).isEqualTo(1);
+    }
+
+    @Test
+    void logcliExportKeepsLabelsMetadataTimeAndTenant() throws IOException {
+        server.on(PUSH, _ -> response(server.requests().size() == 1 ? 503 : 204, ""));
+
+        assertThat(ingestExport(EXPORT)).isZero();
+
+        assertThat(out.toString()).startsWith("1 events accepted, 0 failed");
+        assertThat(server.requests().getLast().headers()).containsEntry("X-scope-orgid", "team");
+        assertThat(server.requests().getLast().text())
+                .isEqualTo(
+                        """
+                        {"streams":[{"stream":{"app":"a\\"\\u0001","env":"p"},"values":[["1767225600000000001"," x\\ny",{"trace":"7"}]]}]}\
+                        """);
+    }
+
+    @Test
+    void logcliEntriesThatAreInvalidOrRefusedCountAsFailed() throws IOException {
+        server.on(PUSH, _ -> new Response(400, new byte[0], Map.of("X-Lynse-Refused", "1")));
+
+        assertThat(ingestExport(EXPORT.replace("2026", "1970") + EXPORT + EXPORT + "{")).isOne();
+
+        assertThat(out.toString()).startsWith("1 events accepted, 3 failed");
+    }
+
+    @Test
+    void logcliExportWithUnknownLabelsSendsNothing() throws IOException {
+        assertThat(ingestExport(EXPORT + EXPORT.replace("\"env\":\"p\",", ""))).isOne();
+        assertThat(ingestExport(EXPORT.replace("trace", "__tenant_id__"))).isOne();
+        assertThat(run("ingest", file)).isOne();
+
+        assertThat(server.requests()).isEmpty();
+        assertThat(err.toString()).contains("--include-common-labels", "--index", "--format json");
+    }
+
+    private int ingestExport(String export) throws IOException {
+        Path series = Files.writeString(Path.of(file), export).resolveSibling("series.txt");
+        Files.writeString(
+                series,
+                """
+                {env="p"}
+                {__stream_shard__="0", app="a\\"\\x01", env="p"}
+                {env="p", trace="8"}
+                """);
+        return run("ingest", file, "--series=" + series, "--index=team");
     }
 
     @Test

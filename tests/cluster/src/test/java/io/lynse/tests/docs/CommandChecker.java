@@ -22,7 +22,7 @@ final class CommandChecker {
     private static final Pattern OTHER_PROGRAM =
             Pattern.compile(
                     "(.*bin/)?(curl|wget|docker|helm|kubectl|git|mvn|java|pip|python3?|systemctl"
-                            + "|journalctl|useradd|logger|openssl|aws)|\\.ci/.+|.+\\.(sh|py)");
+                        + "|journalctl|useradd|logger|logcli|openssl|aws)|\\.ci/.+|.+\\.(sh|py)");
 
     private static final Pattern LAUNCHER = Pattern.compile("(.*[/=])?bin/(lynse|lynxdb)");
 

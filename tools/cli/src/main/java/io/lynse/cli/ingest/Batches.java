@@ -18,7 +18,7 @@ final class Batches {
 
     /** Pieces that each end with LF. The line numbers refer to the input, and start at 1. */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    record Batch(byte[] body, long firstLine, long lastLine) {}
+    record Batch(byte[] body, int events, long firstLine, long lastLine) {}
 
     private final Consumer<Batch> receiver;
 
@@ -109,7 +109,12 @@ final class Batches {
 
     private void flushClosed() {
         if (closedLength == 0) return;
-        var batch = new Batch(Arrays.copyOf(bytes, closedLength), firstLine, lastClosedLine);
+        var batch =
+                new Batch(
+                        Arrays.copyOf(bytes, closedLength),
+                        closedEvents,
+                        firstLine,
+                        lastClosedLine);
         length -= closedLength;
         System.arraycopy(bytes, closedLength, bytes, 0, length);
         closedLength = 0;

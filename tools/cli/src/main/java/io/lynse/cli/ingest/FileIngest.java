@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Sends one input: lines to the raw route, and records as items to the JSON route. */
+/**
+ * Sends one input: lines to the raw route, records to the JSON route, and an export of logcli to
+ * Loki's push route.
+ */
 final class FileIngest implements RecordSink {
 
     static final String TOO_LONG = "it exceeds the limit of 1 MiB";
@@ -38,15 +41,23 @@ final class FileIngest implements RecordSink {
 
     private final String name;
     private final FormatOptions options;
+    private final @Nullable LokiSeries series;
     private final BatchSender sender;
     private final IngestProgress progress;
     private final Batches batches = new Batches(this::send);
     private IngestRoute route = IngestRoute.ITEMS;
     private @Nullable String lineContext;
+    private long lastSentLine;
 
-    FileIngest(String name, FormatOptions options, BatchSender sender, IngestProgress progress) {
+    FileIngest(
+            String name,
+            FormatOptions options,
+            @Nullable LokiSeries series,
+            BatchSender sender,
+            IngestProgress progress) {
         this.name = name;
         this.options = options;
+        this.series = series;
         this.sender = sender;
         this.progress = progress;
     }
@@ -54,7 +65,8 @@ final class FileIngest implements RecordSink {
     /**
      * Reads the source to its end, and closes it.
      *
-     * @throws RowFileException if an option must decide how to read the input; nothing was sent
+     * @throws RowFileException if an option must decide how to read the input, or an export is
+     *     invalid
      * @throws IOException if reading fails, after the complete events before the failure are sent
      */
     void run(InputStream source) throws IOException {
@@ -64,16 +76,43 @@ final class FileIngest implements RecordSink {
             while (sample.startsWith(BYTE_ORDER_MARK, marks)) marks++;
             input.skipNBytes(
                     (long) marks * BYTE_ORDER_MARK.getBytes(StandardCharsets.UTF_8).length);
-            switch (InputFormat.detect(name, sample.substring(marks), input.hasEnded(), options)) {
-                case InputFormat.Lines _ -> readLines(input, sample.substring(marks));
-                case InputFormat.Json _ -> readJson(input);
-                case InputFormat.Table table -> readTable(input, table);
-            }
+            if (series == null) read(input, sample.substring(marks));
+            else readExport(input, sample.substring(marks), series);
+        } catch (LogcliEntries.InvalidExportException invalid) {
+            // The pending entries are discarded, because they can lack labels too.
+            if (lastSentLine == 0) throw unclear(invalid.getMessage());
+            throw new RowFileException(
+                    name,
+                    invalid.getMessage() + " Only lines 1 to " + lastSentLine + " were sent.");
         } catch (IOException failure) {
             batches.flush();
             throw failure;
         }
         batches.flush();
+    }
+
+    private void read(InputPump input, String sample) throws IOException {
+        if (LogcliEntries.isExport(sample, input.hasEnded())) {
+            String advice =
+                    "the input looks like an export of logcli. To keep its labels, pass the output"
+                            + " of logcli series in --series.";
+            if (options.format == Format.AUTO)
+                throw unclear(advice + " To store the records as they are, pass --format json.");
+            note(advice);
+        }
+        switch (InputFormat.detect(name, sample, input.hasEnded(), options)) {
+            case InputFormat.Lines _ -> readLines(input, sample);
+            case InputFormat.Json _ -> readJson(input);
+            case InputFormat.Table table -> readTable(input, table);
+        }
+    }
+
+    private void readExport(InputPump input, String sample, LokiSeries known) throws IOException {
+        if (sample.stripLeading().contains("\n") && !sample.contains("\"line\""))
+            throw unclear("--series requires the output of logcli query --output=jsonl.");
+        var splitter = new JsonSplitter(new LogcliEntries(known, batches, this));
+        drain(input, splitter::add);
+        splitter.finish();
     }
 
     private void readLines(InputPump input, String sample) throws IOException {
@@ -176,7 +215,10 @@ final class FileIngest implements RecordSink {
         byte[] body = route == IngestRoute.LINES ? batch.body() : asArray(batch.body());
         IngestResult result;
         try {
-            result = sender.send(route, body, lineContext);
+            result =
+                    series == null
+                            ? sender.send(route, body, lineContext)
+                            : sender.push(asPush(body), batch.events());
         } catch (LogRequestException failure) {
             String outcome = failure.isTemporary() ? "may be stored in part" : "were rejected";
             throw new CommandFailedException(
@@ -190,6 +232,7 @@ final class FileIngest implements RecordSink {
         }
         progress.add(result.accepted(), result.failed());
         progress.addWithoutTimestamp(result.withoutTimestamp().orElse(0));
+        lastSentLine = batch.lastLine();
         lineContext = result.lineContext();
         // During a rolling upgrade, a load balancer can pass any batch to an older node.
         if (result.ignoresOptions() && options.needsServerSupport()) {
@@ -197,6 +240,11 @@ final class FileIngest implements RecordSink {
                     "%s%nStopped at %s. These lines were stored without the options."
                             .formatted(OUTDATED_SERVER, lines));
         }
+    }
+
+    private static byte[] asPush(byte[] streams) {
+        return ("{\"streams\":" + new String(streams, StandardCharsets.UTF_8) + "}")
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] asArray(byte[] items) {

@@ -114,6 +114,16 @@ final class FormatOptions {
         return timezone != null || multiline;
     }
 
+    /** Returns whether an option other than the encoding is set. */
+    boolean describesFormat() {
+        return format != Format.AUTO
+                || needsServerSupport()
+                || describesTime()
+                || hasNoTimeField()
+                || delimiter != null
+                || decimal != null;
+    }
+
     /** Returns whether the user has switched off the search for a time column. */
     boolean hasNoTimeField() {
         return timeFields.equals(List.of("none"));

@@ -69,6 +69,14 @@ public final class IngestCommand implements Callable<Integer> {
             description = "the host of every event; default: the host that each line names")
     private @Nullable String host;
 
+    @Option(
+            names = "--series",
+            paramLabel = "FILE",
+            description =
+                    "the output of logcli series; the inputs are then exports of logcli query"
+                        + " --output=jsonl --include-common-labels, and --index is their tenant")
+    private @Nullable String seriesFile;
+
     @Mixin
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private FormatOptions format;
@@ -94,6 +102,7 @@ public final class IngestCommand implements Callable<Integer> {
         format.validate(spec.commandLine());
         Map<String, String> headers = headers();
         files.forEach(IngestCommand::requireReadable);
+        LokiSeries series = readSeries();
         // The launcher sets the property, because Java cannot test standard error alone.
         boolean terminal = Boolean.getBoolean("lynse.stderr-terminal");
         var progress = new IngestProgress(spec.commandLine().getErr(), terminal, totalBytes());
@@ -104,7 +113,7 @@ public final class IngestCommand implements Callable<Integer> {
                             client, headers, Duration.ofSeconds(retrySeconds), progress::warn);
             requireServerSupport(sender);
             try {
-                for (String file : files) complete &= ingest(file, sender, progress);
+                for (String file : files) complete &= ingest(file, series, sender, progress);
             } finally {
                 progress.clear();
                 spec.commandLine().getOut().println(progress.summary());
@@ -113,12 +122,29 @@ public final class IngestCommand implements Callable<Integer> {
         return complete && progress.failedLines() == 0 ? 0 : 1;
     }
 
+    private @Nullable LokiSeries readSeries() {
+        if (seriesFile == null) return null;
+        if (format.describesFormat())
+            throw usageError("--series cannot be combined with options for the format or the time");
+        try (var in = new FileInputStream(seriesFile)) {
+            return LokiSeries.read(in);
+        } catch (IOException failure) {
+            throw new CommandFailedException(
+                    TerminalText.escape(
+                            "cannot read --series: "
+                                    + failure.getMessage()
+                                    + ". Nothing was sent."),
+                    failure);
+        }
+    }
+
     /** Returns whether the whole input could be read. */
-    private boolean ingest(String file, BatchSender sender, IngestProgress progress) {
+    private boolean ingest(
+            String file, @Nullable LokiSeries series, BatchSender sender, IngestProgress progress) {
         String name = file.equals(STANDARD_INPUT) ? "standard input" : TerminalText.escape(file);
         try {
             InputStream in = file.equals(STANDARD_INPUT) ? System.in : new FileInputStream(file);
-            new FileIngest(name, format, sender, progress).run(progress.counting(in));
+            new FileIngest(name, format, series, sender, progress).run(progress.counting(in));
             return true;
         } catch (RowFileException unclear) {
             progress.warn(String.valueOf(unclear.getMessage()));
@@ -142,6 +168,7 @@ public final class IngestCommand implements Callable<Integer> {
     private Map<String, String> headers() {
         var headers = new HashMap<String, String>();
         putHeader(headers, "X-Index", "--index", index);
+        if (seriesFile != null) putHeader(headers, "X-Scope-OrgID", "--index", index);
         putHeader(headers, "X-Source", "--source", source);
         putHeader(headers, "X-Source-Type", "--sourcetype", sourcetype);
         putHeader(headers, "X-Host", "--host", host);
