@@ -96,6 +96,21 @@ services:
     ports: ["127.0.0.1:7642:7637", "127.0.0.1:${QDRANT_HTTP_PORT_2:-6343}:6333", "127.0.0.1:${QDRANT_GRPC_PORT_2:-6344}:6334"]
     volumes: ["coordinator-2:/data", "./docker/cluster.json:/etc/lynse/cluster.json:ro"]
 
+  # Runs only on request: docker compose run --rm cli status. With depends_on, each command would restart stopped nodes.
+  cli:
+    <<: *service
+    image: lynse-cli:local
+    build:
+      <<: *build
+      target: lynse-cli
+      args: {SERVICE: lynse-cli, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
+    profiles: [cli]
+    restart: "no"
+    init: true
+    environment: {TINI_KILL_PROCESS_GROUP: "1"} # signals must reach the JVM, which is a child of the script
+    entrypoint: [sh, /app/cli.sh]
+    volumes: ["./docker/cli.sh:/app/cli.sh:ro", "./samples/debian-packages:/sample:ro"]
+
   # Prometheus has no depends_on, because it must run while the other services are down.
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.53.5}

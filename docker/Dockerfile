@@ -15,24 +15,30 @@ ARG PREBUILT_JARS
 WORKDIR /src
 COPY . .
 RUN case "$PREBUILT_JARS" in \
-      '') rm -rf lynse-*/target tools/bench/target && \
-          mvn -Pquick -pl lynse-shard-service,lynse-coordinator-service,lynse-node,tools/bench -am package && \
+      '') rm -rf lynse-*/target tools/*/target && \
+          mvn -Pquick -pl lynse-shard-service,lynse-coordinator-service,lynse-node,tools/bench,tools/cli -am package && \
           cp tools/bench/target/quick/lynse-bench.jar tools/bench/target/ ;; \
       1) ls lynse-*/target/*-app.jar tools/bench/target/lynse-bench.jar || \
           { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
       *) echo "PREBUILT_JARS must be 1 or empty, not $PREBUILT_JARS" >&2; exit 1 ;; \
     esac
 
+# The command-line client for docker-compose.yml. Select it with both SERVICE and --target, so that the classic builder stops here.
+FROM ${BASE_IMAGE} AS lynse-cli
+COPY --from=jars /src/tools/cli/target/lynse-cli-app.jar /app/cli.jar
+USER 10001:10001
+
 FROM ${BASE_IMAGE} AS layers
 ARG SERVICE
 COPY --from=jars /src/${SERVICE}/target/${SERVICE}-app.jar /work/app.jar
 RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work/layers
 # Removes the parts of libraries that no service loads: ICU's locale data, Ratis's own gRPC transport with its codecs
-# and OpenSSL, and the compression libraries for macOS.
+# and OpenSSL, the messages of Google's own APIs, and the compression libraries for macOS.
 RUN java -cp '/work/layers/application/lib/*' io.lynse.aot.JarTrimmer /work/layers/dependencies/lib \
       'com/ibm/icu/impl/data/icudata/(coll|curr|lang|rbnf|region|translit|unit|zone)/.*' \
       'org/apache/ratis/thirdparty/io/(grpc|netty/handler/codec)/.*' \
       'META-INF/native/.*ratis_thirdparty_netty_tcnative_.*' \
+      'com/google/(api|apps|cloud|geo|logging|longrunning|shopping)/.*' \
       'aircompressor/macos-.*'
 # The shard image also runs `bench engine`. The benchmark jar is small, because it uses the service's libraries.
 COPY --from=jars /src/tools/bench/target/lynse-bench.jar /work/bench.jar
@@ -85,7 +91,7 @@ ENV LYNSE_HOST=0.0.0.0 LYNSE_DATA_DIR=/data
 FROM service AS lynse-shard-service
 ENV LYNSE_PORT=7637
 EXPOSE 7637 17637 6333 6334
-HEALTHCHECK --interval=5s --timeout=5s --start-period=120s --retries=6 \
+HEALTHCHECK --interval=5s --timeout=5s --start-period=300s --retries=6 \
   CMD own="127.0.0.1:${LYNSE_PORT}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
 
 FROM lynse-shard-service AS lynse-coordinator-service

@@ -26,7 +26,7 @@ class ComposeFileTest {
                 lynseServices().stream()
                         .collect(groupingBy(service -> service.path("image").asText()));
         assertThat(servicesByImage)
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(
                         (image, services) ->
                                 assertThat(services)
