@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
 # Tests the cluster of docker-compose.yml:
-# - Builds both images and starts the cluster.
+# - Builds the images with the Dockerfile's Maven stage, and starts the cluster.
 # - Loads the sample through a coordinator, and compares search results with the exact results.
-# - Runs the README's first searches, and checks that Prometheus scrapes every target.
+# - Runs the README's failover and first searches, and checks that Prometheus scrapes every target.
 # - Searches text that is not ASCII, which needs the trimmed ICU library.
 # - Restarts a shard node, and checks that its data is intact.
 # - Makes primaries fail while clients read.
 # - Restarts all containers, and then removes them.
-# Requires Docker with Compose, curl, python3, the jars (mvn -DskipTests package), and either the prom/prometheus image
+# Requires Docker with Compose, curl, python3, the Maven image (see maven-image.sh), and either the prom/prometheus image
 # or prometheus on the PATH. Exits with 0 if all checks pass.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-export PREBUILT_JARS=1 # needs neither the Maven image nor a network
-compose() { docker compose --progress quiet -p lynse-check "$@"; }
+unset PREBUILT_JARS
+export COMPOSE_PROJECT_NAME=lynse-check # also applies to the README's commands
+compose() { docker compose --progress quiet "$@"; }
 
 clean_up() {
   local code=$?
@@ -27,15 +28,11 @@ clean_up() {
 }
 trap clean_up EXIT
 
-for service in lynse-shard-service lynse-coordinator-service; do
-  [ -f "$service/target/$service-app.jar" ] || { echo "$service is not built: mvn -q -DskipTests package" >&2; exit 1; }
-done
-
 if [ -z "${PROMETHEUS_IMAGE:-}" ] && command -v prometheus >/dev/null; then
   docker/prometheus-image.sh lynse-prometheus:local
   export PROMETHEUS_IMAGE=lynse-prometheus:local
 fi
-compose build --quiet
+docker compose --progress plain --profile cli build
 base=$(docker image inspect -f '{{.Size}}' eclipse-temurin:25-jre)
 for image in lynse-shard:local lynse-coordinator:local; do
   own=$((($(docker image inspect -f '{{.Size}}' $image) - base) / 1000000))
@@ -64,19 +61,19 @@ code=$(curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:7638/list_databas
 [ "$code" = 401 ] || { echo "a shard node returned $code without its key, expected 401" >&2; exit 1; }
 python3 docker/check_sample.py http://127.0.0.1:7637 load search
 python3 docker/check_sample.py http://127.0.0.1:7642 search
-python=$(tests/cluster/python/client.sh) || [ $? = 75 ]
-python3 docker/check_readme.py ${python:+"$python"}
 python3 docker/check_text.py http://127.0.0.1:7637
 python3 docker/check_prometheus.py http://127.0.0.1:9090 6
 mapfile -t containers < <(compose ps -q)
 docker stats --no-stream --format '{{.Name}} {{.MemUsage}}' "${containers[@]}" |
   awk '$1 !~ /prometheus/ { sum += $2 ~ /GiB/ ? $2 * 1024 : $2 } END { printf "six JVMs use %d MiB\n", sum; exit sum > 2500 }'
+python=$(tests/cluster/python/client.sh) || [ $? = 75 ]
+python3 docker/check_readme.py ${python:+"$python"}
 
 # The data must survive a restart. The JVM is process 1 and receives SIGTERM, so it exits cleanly (143, not 137).
-compose stop sg0-primary # uses stop_grace_period from docker-compose.yml
-code=$(docker inspect -f '{{.State.ExitCode}}' "$(compose ps -aq sg0-primary)")
-[ "$code" = 143 ] || { echo "sg0-primary exited with code $code after SIGTERM, expected 143" >&2; exit 1; }
-compose up -d --wait --wait-timeout 300 sg0-primary
+compose stop sg1-primary # uses stop_grace_period from docker-compose.yml
+code=$(docker inspect -f '{{.State.ExitCode}}' "$(compose ps -aq sg1-primary)")
+[ "$code" = 143 ] || { echo "sg1-primary exited with code $code after SIGTERM, expected 143" >&2; exit 1; }
+compose up -d --wait --wait-timeout 300 sg1-primary
 python3 docker/check_sample.py http://127.0.0.1:7637 search
 
 python3 docker/check_faults.py lynse-check http://127.0.0.1:7637 http://127.0.0.1:7642
