@@ -387,9 +387,14 @@ class QueryCancellationIT {
         };
     }
 
-    /** Each of 100 prefetches searches all texts for 100 words. No two have the same filter. */
+    /**
+     * Each of 100 prefetches searches all texts for 100 words. No two have the same filter. The
+     * words start like the texts, because the JDK skips an absent first letter so fast that the
+     * query would end within seconds.
+     */
     private static String qdrantQuery() {
-        String words = join(100, "{\"key\": \"text\", \"match\": {\"text\": \"w%d\"}}"::formatted);
+        String words =
+                join(100, "{\"key\": \"text\", \"match\": {\"text\": \"abcdw%d\"}}"::formatted);
         String prefetches =
                 join(
                         100,
