@@ -104,7 +104,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Replica {{ $labels.node }} of group {{ $labels.group }} is stale"
-          description: "The replica is out of sync and cannot be promoted automatically. It catches up automatically if it is running and can reach its primary. A rebuild from a snapshot takes longer."
+          description: "The replica is out of sync and cannot be promoted automatically. It catches up automatically if it is running and can reach its primary. A rebuild from a checkpoint takes longer."
       - alert: LynseGroupWithoutReplica
         # The second condition excludes groups that have no replicas configured. Each replica is in one of the states.
         expr: >-
@@ -126,7 +126,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} of group {{ $labels.group }} is {{ $value | humanizeDuration }} behind"
-          description: "Check the node's disk, CPU and network. A replica that lags too far is rebuilt from a snapshot. See docs/reference/limits.md."
+          description: "Check the node's disk, CPU and network. A replica that lags too far is rebuilt from a checkpoint. See docs/reference/limits.md."
       - alert: LynseMembersDiffer
         expr: max by (release, group, node) (lynse_replica_differs{release=~".*"}) == 1
         labels: {severity: critical}
@@ -206,7 +206,7 @@ groups:
           summary: "Shard group {{ $labels.group }} lacks {{ $value }} in-sync member(s)"
           description: "The group tolerates fewer failures than configured. `lynse status` shows the nodes that are down and the running moves. Start or add a node."
       - alert: LynseMoveStuck
-        # A snapshot transfer that advances is not stuck, however long it takes.
+        # A checkpoint transfer that advances is not stuck, however long it takes.
         expr: >-
           max by (release, group, node) (lynse_replica_moving{release=~".*"}) == 1
             unless on (release, group, node) (
@@ -215,7 +215,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Replica {{ $labels.node }} of group {{ $labels.group }} is not catching up"
-          description: "The replica is out of sync, and its snapshot transfer has not advanced for 15 minutes. Check the log and the free disk space of its node, and the network to the primary."
+          description: "The replica is out of sync, and its checkpoint transfer has not advanced for 15 minutes. Check the log and the free disk space of its node, and the network to the primary."
       - alert: LynseDrainStuck
         expr: >-
           max by (release, node_id) (lynse_cluster_node_members{release=~".*"}) > 0

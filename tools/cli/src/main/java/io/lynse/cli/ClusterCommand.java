@@ -227,7 +227,7 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "rebuild",
             description =
-                    "Replaces a replica's data with a snapshot of its primary. The replica then"
+                    "Replaces a replica's data with a checkpoint of its primary. The replica then"
                             + " rejoins the in-sync set automatically.")
     int rebuild(
             @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,

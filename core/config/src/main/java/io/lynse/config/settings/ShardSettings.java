@@ -62,7 +62,7 @@ public record ShardSettings(
                         defaultText = "`4GB`",
                         help =
                                 "Maximum write-ahead log retained for a lagging replica. A replica"
-                                        + " that lags further is rebuilt from a snapshot.")
+                                        + " that lags further is rebuilt from a checkpoint.")
                 @Nullable DataSize logFollowerBytes,
         @Setting(
                         min = 1,
@@ -77,8 +77,8 @@ public record ShardSettings(
                         min = 1,
                         defaultText = "`100`",
                         help =
-                                "Rate limit for all outgoing snapshot transfers together, in units"
-                                        + " of 1,000,000 bytes per second.")
+                                "Rate limit for all outgoing checkpoint transfers together, in"
+                                    + " units of 1,000,000 bytes per second.")
                 @Nullable Integer catchUpMbPerSec,
         @Setting(
                         min = 0,

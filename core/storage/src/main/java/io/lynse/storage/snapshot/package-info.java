@@ -1,6 +1,6 @@
 /**
  * Snapshot transfer: the manifest of a checkpoint, staging of incoming files, and their atomic
- * installation. The section "Snapshots" of docs/internals/storage.md describes the protocol.
+ * installation. The section "Transfers" of docs/internals/storage.md describes the protocol.
  */
 @NullMarked
 package io.lynse.storage.snapshot;
