@@ -394,7 +394,7 @@ class QueryCancellationIT {
      */
     private static String qdrantQuery() {
         String words =
-                join(100, "{\"key\": \"text\", \"match\": {\"text\": \"abcdw%d\"}}"::formatted);
+                join(100, "{\"key\": \"text\", \"match\": {\"text\": \"abw%d\"}}"::formatted);
         String prefetches =
                 join(
                         100,
