@@ -35,17 +35,17 @@
     <module>core/storage</module>
     <module>core/object-store</module>
     <module>core/metadata</module>
-    <module>core/backend</module>
-    <module>core/maintenance</module>
     <module>vectors/analysis</module>
     <module>vectors/engine</module>
-    <module>vectors/snapshots</module>
-    <module>vectors/embeddings</module>
     <module>logs/events</module>
     <module>logs/query</module>
     <module>logs/streams</module>
-    <module>logs/ingest</module>
-    <module>logs/alerts</module>
+    <module>application/backend</module>
+    <module>application/maintenance</module>
+    <module>application/snapshots</module>
+    <module>application/embeddings</module>
+    <module>application/ingest</module>
+    <module>application/alerts</module>
     <module>api/http</module>
     <module>api/qdrant</module>
     <module>api/loki</module>
