@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 final class SharedMachines {
     private static final String ADD_MACHINES =
             "To tolerate the failure of a machine, spread the nodes evenly over at least three"
-                + " machines";
+                    + " machines";
 
     private record Exposure(String machine, Level severity) {}
 
@@ -125,7 +125,7 @@ final class SharedMachines {
                 action(
                         exposure.severity(),
                         "Move one of these nodes to another machine, or name other owners with"
-                            + " lynse cluster change-owners"));
+                                + " lynse cluster change-owners"));
     }
 
     private HealthProblem exposedGroups(Map<String, Exposure> groups) {
@@ -144,14 +144,14 @@ final class SharedMachines {
                 action(
                         severity,
                         "Move a member to another machine, or add one there with lynse cluster"
-                            + " add-replica"));
+                                + " add-replica"));
     }
 
     private String action(Level severity, String forShardNodes) {
         if (severity == Level.INFO) return ADD_MACHINES;
         return seen.hasEqualNodes()
                 ? "Wait for the automatic move to another machine. If none starts, check the free"
-                      + " disk space and the zones of the nodes"
+                        + " disk space and the zones of the nodes"
                 : forShardNodes;
     }
 }

@@ -33,9 +33,9 @@ public record PlacementSettings(
                         min = 5_000,
                         help =
                                 "How long an equal node may be down before its replicas are"
-                                    + " [rebuilt on other"
-                                    + " nodes](../operations/equal-nodes.md#restart-a-node)."
-                                    + " Failover does not wait.")
+                                        + " [rebuilt on other"
+                                        + " nodes](../operations/equal-nodes.md#restart-a-node)."
+                                        + " Failover does not wait.")
                 @DefaultValue("10m")
                 Duration replaceAfter,
         @Env("LYNSE_REPLACE_STOPPED_AFTER")
@@ -43,7 +43,7 @@ public record PlacementSettings(
                         min = 5_000,
                         help =
                                 "The wait after a clean stop, if it is longer than"
-                                    + " `--replace-after`.")
+                                        + " `--replace-after`.")
                 @DefaultValue("30m")
                 Duration replaceStoppedAfter) {
 

@@ -17,7 +17,7 @@ public record ServerSettings(
                         syntax = Syntax.LISTEN,
                         help =
                                 "HTTP address. `:PORT` means all interfaces, and `PORT` means"
-                                    + " `localhost`. The cluster port uses the same host.")
+                                        + " `localhost`. The cluster port uses the same host.")
                 @DefaultValue(LISTEN)
                 HostPort listen,
         @Env("LYNSE_DATA_DIR")

@@ -78,7 +78,7 @@ public record ShardSettings(
                         defaultText = "`100`",
                         help =
                                 "Rate limit for all outgoing checkpoint transfers together, in"
-                                    + " units of 1,000,000 bytes per second.")
+                                        + " units of 1,000,000 bytes per second.")
                 @Nullable Integer catchUpMbPerSec,
         @Setting(
                         min = 0,
