@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.FormatLevel;
+import io.lynse.model.Release;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
@@ -14,6 +15,7 @@ import io.lynse.tests.upgrade.NumberedLogs.Protocol;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,11 +23,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * Upgrades three equal nodes of release 0.3.0 under load. The cluster has exact and HNSW
- * collections, a Qdrant collection, native and pushed logs, an alert rule, and blocks that are only
- * in the object store. Run it with {@code .ci/full upgrade}.
+ * Upgrades three equal nodes under load, and finalizes the upgrade. The cluster has exact and HNSW
+ * collections, a Qdrant collection, native and pushed logs, an alert rule, blocks that are only in
+ * the object store, and the {@link AddedFeatures} of its release. No request may fail, and all data
+ * must open after a kill. Run it with {@code .ci/full upgrade}.
  */
 class AllFeaturesUpgradeRun {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -36,25 +40,12 @@ class AllFeaturesUpgradeRun {
 
     private static final int GRAPH_SHARDS = 2;
 
-    private final Path previous =
-            Path.of(
-                    Objects.requireNonNull(
-                            System.getProperty("lynse.release-0.3.0"),
-                            "lynse.release-0.3.0 is not set; run .ci/full upgrade"));
     private final Path current = Repository.root();
     private final Webhook webhook = new Webhook();
-    private final EqualCluster cluster =
-            new EqualCluster(
-                    "upgrade-all-features",
-                    NODES,
-                    3,
-                    "--storage-flush-threshold=8kb",
-                    "--storage-upload-interval=5s",
-                    "--alerts-webhook-url=http://" + webhook.address());
-    private final Path store = cluster.directory().resolve("store");
+    private final EqualCluster cluster;
+    private final Path store;
     private final List<Integer> qdrantPorts = FreePorts.find(NODES);
-    private final RoundRobin balancer =
-            new RoundRobin(cluster.nodes().stream().map(Node::api).toList());
+    private final RoundRobin balancer = new RoundRobin(List.of());
     private final RoundRobin qdrantBalancer =
             new RoundRobin(qdrantPorts.stream().map(Api::at).toList());
     private final NumberedRows flat = new NumberedRows(balancer, "flat", "FLAT-L2");
@@ -64,7 +55,18 @@ class AllFeaturesUpgradeRun {
     private final NumberedLogs pushed = new NumberedLogs(balancer, Protocol.LOKI);
     private final NumberedAlerts alerts = new NumberedAlerts(balancer, webhook);
 
-    AllFeaturesUpgradeRun() throws IOException {}
+    AllFeaturesUpgradeRun(TestInfo test) throws IOException {
+        cluster =
+                new EqualCluster(
+                        "upgrade-all-features-" + test.getTestMethod().orElseThrow().getName(),
+                        NODES,
+                        3,
+                        "--storage-flush-threshold=8kb",
+                        "--storage-upload-interval=5s",
+                        "--alerts-webhook-url=http://" + webhook.address());
+        store = cluster.directory().resolve("store");
+        for (Node node : cluster.nodes()) balancer.add(node.api());
+    }
 
     @AfterEach
     void stopNodes() {
@@ -73,11 +75,24 @@ class AllFeaturesUpgradeRun {
     }
 
     @Test
-    void noRequestFailsAndAllDataOpensAfterARestart() throws IOException {
-        startPreviousRelease();
-        createData();
+    void fromRelease030() throws IOException {
+        upgrade(Release.V0_3, AddedFeatures.NONE);
+    }
 
-        try (ContinuousLoad load = startLoad()) {
+    @Test
+    void fromRelease040() throws IOException {
+        cluster.withStore(Release040Features.VARIABLES);
+        upgrade(Release.V0_4, new Release040Features(cluster, balancer, qdrantBalancer, alerts));
+    }
+
+    private void upgrade(Release release, AddedFeatures added) throws IOException {
+        Path previous = installation(release);
+        startAll(previous);
+        createData();
+        added.create();
+        awaitGraphs();
+
+        try (ContinuousLoad load = startLoad(added)) {
             alerts.fireNext();
             RemoteBlocks.awaitMore(cluster, store);
             restart(0, current, load);
@@ -86,36 +101,49 @@ class AllFeaturesUpgradeRun {
             // While one node is outdated, no feature may write a format that prevents a rollback.
             restart(0, previous, load);
             restart(0, current, load);
-            assertThat(formatLevel()).isLessThan(FormatLevel.SCORERS);
+            assertCanRollBackTo(release);
 
             restart(2, current, load);
-            assertThat(formatLevel()).isLessThan(FormatLevel.SCORERS);
+            assertCanRollBackTo(release);
             restart(2, previous, load);
             restart(2, current, load);
             cluster.node(0).api().callWithRetry("/cluster/finalize-upgrade", Map.of());
             await().atMost(TIMEOUT).until(() -> formatLevel() == FormatLevel.LATEST);
+            added.continueAfterFinalization();
+            await("a restore point with packs")
+                    .atMost(TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> RemoteBlocks.hasPacks(store));
             load.awaitProgress();
             RemoteBlocks.awaitMore(cluster, store);
             System.out.printf("upgrade with all features: %d requests%n", load.requests());
         }
         alerts.assertNoEvaluationFailed();
         pushed.ingest(10);
-        verifyAll();
+        verifyAll(added);
 
         for (Node node : cluster.nodes()) node.kill();
         cluster.start();
         awaitHealthy();
         alerts.fireNext();
-        verifyAll();
+        verifyAll(added);
         awaitGraphs();
 
         // The replicas that take over must have everything too.
         stop(0);
-        verifyAll();
+        verifyAll(added);
         alerts.verifyAndResolve();
     }
 
-    private void startPreviousRelease() throws IOException {
+    private static Path installation(Release release) {
+        String property = "lynse.release-" + release.version();
+        return Path.of(
+                Objects.requireNonNull(
+                        System.getProperty(property),
+                        property + " is not set; run .ci/full upgrade"));
+    }
+
+    private void startAll(Path previous) throws IOException {
         cluster.withStore(Map.of("LYNSE_STORAGE_OBJECT_STORE_DIR", store.toString()));
         for (int i = 0; i < NODES; i++) {
             var port = Map.of("LYNSE_QDRANT_HTTP_PORT", qdrantPorts.get(i).toString());
@@ -136,12 +164,11 @@ class AllFeaturesUpgradeRun {
         raw.ingest(500);
         pushed.ingest(500);
         alerts.createRule();
-        awaitGraphs();
     }
 
-    private ContinuousLoad startLoad() {
-        return new ContinuousLoad(
-                List.of(
+    private ContinuousLoad startLoad(AddedFeatures added) {
+        Stream<ContinuousLoad.Operation> common =
+                Stream.of(
                         () -> {
                             flat.add(4);
                             graph.add(4);
@@ -159,11 +186,12 @@ class AllFeaturesUpgradeRun {
                             raw.query();
                             pushed.query();
                             pushed.queryLogQl();
-                        }));
+                        });
+        return new ContinuousLoad(Stream.concat(common, added.operations().stream()).toList());
     }
 
-    private void verifyAll() throws IOException {
-        // Each node must recognize a repeated request. Release 0.3.0 recorded the raw one's key.
+    private void verifyAll(AddedFeatures added) throws IOException {
+        // Each node must recognize a repeated request. The old release recorded the raw one's key.
         for (int node = 0; node < NODES; node++) raw.sendRaw(0, 500);
         for (int node = 0; node < NODES; node++) pushed.push(pushed.count() - 10, pushed.count());
         flat.verifyAll();
@@ -172,6 +200,7 @@ class AllFeaturesUpgradeRun {
         raw.verifyAll();
         pushed.verifyAll();
         pushed.queryLogQl();
+        added.verifyAll();
     }
 
     /** Waits until each node has the first rows in graphs. A scan would find the rows too. */
@@ -193,6 +222,11 @@ class AllFeaturesUpgradeRun {
                 .filter(line -> line.matches("lynse_index_linked_rows\\{.*collection=\"graph\".*"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
+    }
+
+    private void assertCanRollBackTo(Release release) throws IOException {
+        assertThat(Release.oldestWith(formatLevel())).isLessThanOrEqualTo(release);
+        assertThat(RemoteBlocks.hasPacks(store)).as("packs before the finalization").isFalse();
     }
 
     private int formatLevel() throws IOException {

@@ -9,7 +9,9 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,7 @@ final class NumberedLogs {
     private static final int ERROR_EVERY = 3;
     private static final int PAGE = 7;
 
-    /** The ingest route, whose name is also the name of the stream. */
+    /** The ingest route, whose name is the default name of the stream. */
     enum Protocol {
         RAW,
         BULK,
@@ -35,7 +37,10 @@ final class NumberedLogs {
 
     private final RoundRobin client;
     private final Protocol protocol;
+    private final String stream;
     private final int hosts;
+    private final Instant start;
+    private final long stepMillis;
     private volatile int acknowledged;
 
     NumberedLogs(RoundRobin client, Protocol protocol) {
@@ -44,9 +49,36 @@ final class NumberedLogs {
 
     /** Assigns the events to the hosts in turn. */
     NumberedLogs(RoundRobin client, Protocol protocol, int hosts) {
-        this.hosts = hosts;
+        this(client, protocol, protocol.name(), hosts, START, 1);
+    }
+
+    private NumberedLogs(
+            RoundRobin client,
+            Protocol protocol,
+            String stream,
+            int hosts,
+            Instant start,
+            long stepMillis) {
         this.client = client;
         this.protocol = protocol;
+        this.stream = stream;
+        this.hosts = hosts;
+        this.start = start;
+        this.stepMillis = stepMillis;
+    }
+
+    /** Returns a stream of one host, whose large requests a cluster spreads over its groups. */
+    static NumberedLogs ofBusyHost(RoundRobin client) {
+        return new NumberedLogs(client, Protocol.RAW, "BUSY", 1, START, 1);
+    }
+
+    /**
+     * Returns a stream of Loki entries that a cluster spreads by time. The entries are later than
+     * the start of the spreading, and about 86 of them share a time slice.
+     */
+    static NumberedLogs inTimeSlices(RoundRobin client) {
+        Instant start = Instant.now().plus(Duration.ofHours(1)).truncatedTo(ChronoUnit.SECONDS);
+        return new NumberedLogs(client, Protocol.LOKI, "SLICED", 1, start, 50);
     }
 
     /** Ingests new events. Every event must be accepted. */
@@ -60,11 +92,13 @@ final class NumberedLogs {
         acknowledged = first + count;
     }
 
-    /** Sends lines with an {@code Idempotency-Key} that depends only on the range. */
+    /**
+     * Sends lines with an {@code Idempotency-Key} that depends only on the stream and the range.
+     */
     void sendRaw(int from, int to) throws IOException {
         String lines =
                 IntStream.range(from, to).mapToObj(this::line).collect(Collectors.joining("\n"));
-        var headers = Map.of("X-Index", protocol.name(), "Idempotency-Key", from + "-" + to);
+        var headers = Map.of("X-Index", stream, "Idempotency-Key", stream + "-" + from + "-" + to);
         JsonNode response = send("/api/v1/ingest/raw", headers, lines);
         assertThat(response.at("/data/accepted").asInt()).isEqualTo(to - from);
     }
@@ -76,7 +110,7 @@ final class NumberedLogs {
                         .mapToObj(n -> "{\"index\":{\"_id\":\"" + n + "\"}}\n" + line(n) + "\n")
                         .collect(Collectors.joining());
         var headers = Map.of("Content-Type", "application/x-ndjson");
-        JsonNode results = send("/" + protocol + "/_bulk", headers, items).path("items");
+        JsonNode results = send("/" + stream + "/_bulk", headers, items).path("items");
         assertThat(results).hasSize(to - from);
         return results.valueStream().map(item -> item.at("/index/status").asInt()).toList();
     }
@@ -92,7 +126,7 @@ final class NumberedLogs {
             var labels = Map.of("job", "shop", "host", "web-" + first % hosts);
             streams.add(Map.of("stream", labels, "values", values));
         }
-        var headers = Map.of("Content-Type", "application/json", "X-Index", protocol.name());
+        var headers = Map.of("Content-Type", "application/json", "X-Index", stream);
         byte[] body = Api.JSON.writeValueAsBytes(Map.of("streams", streams));
         client.send("POST", "/loki/api/v1/push", headers, body, 204);
     }
@@ -109,7 +143,7 @@ final class NumberedLogs {
         String oneLine = "{job=\"shop\", host=\"web-%d\"} |= `\"n\":%d,`".formatted(n % hosts, n);
         JsonNode streams =
                 logQl("query_range", oneLine, "start=" + nanos(0) + "&end=" + nanos(end));
-        assertThat(streams.valueStream().flatMap(stream -> stream.path("values").valueStream()))
+        assertThat(streams.valueStream().flatMap(each -> each.path("values").valueStream()))
                 .as(oneLine)
                 .map(entry -> List.of(entry.path(0).asString(), entry.path(1).asString()))
                 .containsExactly(List.of(nanos(n), line(n)));
@@ -146,14 +180,14 @@ final class NumberedLogs {
 
     /** Verifies that every acknowledged event is stored once. No ingest may be running. */
     void verifyAll() throws IOException {
-        assertThat(storedCount()).as("events of " + protocol).isEqualTo(acknowledged);
+        assertThat(storedCount()).as("events of " + stream).isEqualTo(acknowledged);
         verifyFirst(acknowledged);
     }
 
     /** Verifies that each of the first events is stored once, with its line and its time. */
     void verifyFirst(int count) throws IOException {
         JsonNode events = query("n<" + count + " | sort n", 50_000, 0).path("events");
-        assertThat(events.size()).as("events of " + protocol).isEqualTo(count);
+        assertThat(events.size()).as("events of " + stream).isEqualTo(count);
         for (int n = 0; n < count; n++) {
             assertThat(events.get(n).path("_raw").asString()).isEqualTo(line(n));
             assertThat(Instant.parse(events.get(n).path("_time").asString())).isEqualTo(time(n));
@@ -177,8 +211,7 @@ final class NumberedLogs {
     }
 
     private JsonNode query(String search, int limit, int offset) throws IOException {
-        var body =
-                Map.of("q", "index=" + protocol + " " + search, "limit", limit, "offset", offset);
+        var body = Map.of("q", "index=" + stream + " " + search, "limit", limit, "offset", offset);
         return send("/api/v1/query", Map.of(), Api.JSON.writeValueAsString(body)).path("data");
     }
 
@@ -194,11 +227,11 @@ final class NumberedLogs {
         return client.send(path, headers, body.getBytes(StandardCharsets.UTF_8)).json();
     }
 
-    private static Instant time(int n) {
-        return START.plusMillis(n);
+    private Instant time(int n) {
+        return start.plusMillis(n * stepMillis);
     }
 
-    private static String nanos(int n) {
+    private String nanos(int n) {
         return Long.toString(time(n).toEpochMilli() * 1_000_000);
     }
 

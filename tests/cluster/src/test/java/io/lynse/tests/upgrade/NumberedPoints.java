@@ -110,7 +110,7 @@ final class NumberedPoints {
         }
     }
 
-    private static List<Integer> integers(JsonNode array) {
+    static List<Integer> integers(JsonNode array) {
         return array.valueStream().map(JsonNode::asInt).toList();
     }
 

@@ -3,18 +3,22 @@ package io.lynse.tests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.process.EqualCluster;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Observes the log blocks of a cluster whose object store is a directory. */
+/** Observes the log blocks and checkpoints of a cluster whose object store is a directory. */
 final class RemoteBlocks {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -39,6 +43,17 @@ final class RemoteBlocks {
                                     .anyMatch(block -> !stored.contains(block));
                             assertThat(local).noneMatch(Files::exists);
                         });
+    }
+
+    /** Returns whether any restore point has a pack. */
+    static boolean hasPacks(Path store) {
+        var reader = new BucketReader(new DirectoryObjectStore(store));
+        return reader
+                .latestState(reader.clusterIds().getFirst(), Instant.now())
+                .orElseThrow()
+                .manifests()
+                .stream()
+                .anyMatch(StoredManifest::hasPacks);
     }
 
     private static List<Path> files(Path directory, Predicate<String> selected) {

@@ -3,9 +3,6 @@ package io.lynse.tests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.objectstore.layout.BucketReader;
-import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
@@ -19,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -201,12 +197,6 @@ class RollbackUpgradeRun {
     }
 
     private static boolean hasPacks(Path directory) {
-        var reader = new BucketReader(new DirectoryObjectStore(directory.resolve("store")));
-        return reader
-                .latestState(reader.clusterIds().getFirst(), Instant.now())
-                .orElseThrow()
-                .manifests()
-                .stream()
-                .anyMatch(StoredManifest::hasPacks);
+        return RemoteBlocks.hasPacks(directory.resolve("store"));
     }
 }
