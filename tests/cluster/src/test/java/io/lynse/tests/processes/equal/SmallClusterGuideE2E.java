@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -232,12 +233,21 @@ class SmallClusterGuideE2E {
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions() // MinIO renames files during the walk
-                .until(
-                        () -> {
-                            try (Stream<Path> objects = Files.walk(bucket)) {
-                                return objects.anyMatch(path -> path.toString().contains(".seg"));
-                            }
-                        });
+                .until(this::bucketHasSegment);
+    }
+
+    /** A small segment can be in a pack, and then only a manifest has its name. */
+    private boolean bucketHasSegment() throws IOException {
+        try (Stream<Path> files = Files.walk(bucket)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String names =
+                        file.toString().contains("/manifests/")
+                                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                                : file.toString();
+                if (names.contains(".seg")) return true;
+            }
+            return false;
+        }
     }
 
     /** Runs {@code lynxdb server --config /etc/lynxdb/config.yaml} on each of the given nodes. */
