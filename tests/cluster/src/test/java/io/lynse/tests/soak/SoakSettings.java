@@ -55,6 +55,9 @@ record SoakSettings(
                 "256kb",
                 "LYNSE_STORAGE_GC_GRACE_PERIOD",
                 retention.toSeconds() + "s",
+                // With the daily default, no scrub would look for corruption during the run.
+                "LYNSE_SCRUB_INTERVAL",
+                "10s",
                 "LYNSE_SWEEP_INTERVAL",
                 "60s");
     }
