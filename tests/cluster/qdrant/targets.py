@@ -10,6 +10,8 @@ from qdrant_client import QdrantClient
 
 TIMEOUT_SECONDS = 120
 TOLERANCE = 1e-4
+# On three equal nodes, a collection has one shard by default, and no test would merge the results of several.
+SHARDS = 2
 
 
 @dataclass(frozen=True)

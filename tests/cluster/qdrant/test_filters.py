@@ -16,7 +16,7 @@ import pytest
 from qdrant_client import QdrantClient
 from qdrant_client import models as m
 from qdrant_client.http.exceptions import UnexpectedResponse
-from targets import Cluster, Remote
+from targets import SHARDS, Cluster, Remote
 
 SEED = int(os.environ.get("FILTER_SEED", "1"))
 NAME = f"filters_{os.urandom(6).hex()}"
@@ -193,7 +193,7 @@ class Generator(Random):
 def load(client: QdrantClient) -> None:
     """Writes the points and then changes some, so that the segments contain outdated and deleted rows."""
     generator = Generator(SEED)
-    client.create_collection(NAME, vectors_config=VECTORS)
+    client.create_collection(NAME, vectors_config=VECTORS, shard_number=SHARDS)
     client.create_payload_index(NAME, "text", m.TextIndexParams(type=m.TextIndexType.TEXT, phrase_matching=True))
     client.upsert(NAME, [generator.point(index) for index in range(POINTS)])
     changed = [point_id(index) for index in generator.sample(range(POINTS), 200)]

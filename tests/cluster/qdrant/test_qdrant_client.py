@@ -13,6 +13,7 @@ from qdrant_client import AsyncQdrantClient, QdrantClient
 from qdrant_client import models as m
 from qdrant_client.http.exceptions import UnexpectedResponse
 from targets import (
+    SHARDS,
     TIMEOUT_SECONDS,
     Cluster,
     Hit,
@@ -61,6 +62,7 @@ def load(target: Target) -> None:
             "title": m.VectorParams(size=DIMENSION, distance=m.Distance.EUCLID),
         },
         sparse_vectors_config={"words": m.SparseVectorParams(modifier=m.Modifier.IDF)},
+        shard_number=SHARDS,
     )
     points = []
     for number, article in enumerate(ARTICLES):
@@ -83,7 +85,7 @@ def place_points(target: Target) -> None:
 def test_scores_of_each_distance(lynse: Remote, reference: Reference, distance: m.Distance) -> None:
     def scenario(target: Target) -> Steps:
         client, name = target.client, target.name
-        client().create_collection(name, m.VectorParams(size=DIMENSION, distance=distance))
+        client().create_collection(name, m.VectorParams(size=DIMENSION, distance=distance), shard_number=SHARDS)
         client().upsert(name, m.Batch(ids=[a.id for a in ARTICLES], vectors=[dense(a.text) for a in ARTICLES]))
         best = client().query_points(name, dense(QUERY), with_vectors=True).points
         yield "nearest", hits(best)
@@ -201,7 +203,7 @@ def test_multivectors(lynse: Remote, reference: Reference, distance: m.Distance)
             "text": m.VectorParams(size=DIMENSION, distance=distance),
             "tokens": m.VectorParams(size=DIMENSION, distance=distance, multivector_config=max_sim),
         }
-        client().create_collection(name, config)
+        client().create_collection(name, config, shard_number=SHARDS)
         client().upsert(name, [m.PointStruct(id=a.id, vector={"text": dense(a.text), "tokens": tokens(a.text)}) for a in ARTICLES[:30]])
         yield "search", hits(client().query_points(name, tokens(QUERY), using="tokens", with_vectors=True).points)
         prefetch = m.Prefetch(query=dense(QUERY), using="text", limit=15)
