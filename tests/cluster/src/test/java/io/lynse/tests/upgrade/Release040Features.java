@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Uses what release 0.4.0 stores in the format versions 11 to 13: {@link NumberedDocuments}, a
@@ -35,6 +36,9 @@ final class Release040Features implements AddedFeatures {
 
     /** A request with this many events of one host is spread, and seals its block. */
     private static final int BUSY_BATCH = 200;
+
+    /** The first idempotency keys must stay within a group's last 65,536 log entries. */
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(400);
 
     private final EqualCluster cluster;
     private final RoundRobin client;
@@ -100,6 +104,7 @@ final class Release040Features implements AddedFeatures {
                     documents.read();
                     resharded.add(4);
                     resharded.read();
+                    LockSupport.parkNanos(WRITE_PAUSE.toNanos());
                 },
                 () -> {
                     sliced.ingest(4);
@@ -110,6 +115,7 @@ final class Release040Features implements AddedFeatures {
                     sliced.queryLogQl();
                     busyHost.sendRaw(0, BUSY_BATCH);
                     busyHost.query();
+                    LockSupport.parkNanos(WRITE_PAUSE.toNanos());
                 });
     }
 
