@@ -6,6 +6,7 @@ import org.apache.lucene.util.LongHeap;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -70,15 +71,23 @@ final class BeamCalibration {
                 },
                 checkAborted);
         samples.removeIf(sample -> sample.nearest.size() < K);
-        var search = new RerankedSearch(links, vectors);
+        var traversal = new BeamSearch(links);
+        var search = new RerankedSearch(traversal, vectors);
+        NodeScorer codes = vectors.newFastScorer();
+        var cutOff = new HashMap<Integer, Integer>();
         double factor = sizeFactor(links.rows());
         for (; factor < FACTOR_MAX && beam * factor < links.rows(); factor *= GROWTH) {
             int hits = 0;
+            int wanted = 0;
             for (Sample sample : samples) {
                 checkAborted.run();
-                hits += hits(search, sample, (int) (beam * factor));
+                int found = hits(search, sample, (int) (beam * factor));
+                hits += found;
+                if (found < K && !cutOff.containsKey(sample.node))
+                    cutOff.put(sample.node, countCutOff(traversal, codes, sample));
+                wanted += Math.max(found, K - cutOff.getOrDefault(sample.node, 0));
             }
-            if (hits >= RECALL_MIN * K * samples.size()) break;
+            if (hits >= RECALL_MIN * wanted) break;
         }
         return factor < FACTOR_MAX ? factor : Double.POSITIVE_INFINITY;
     }
@@ -128,6 +137,25 @@ final class BeamCalibration {
             if (sample.scorer.lowerBound(row, distances[i]) > sample.bound()) continue;
             sample.nearest.insertWithOverflow(~BeamSearch.key(exact.distance(row), row));
         }
+    }
+
+    /**
+     * Counts the sample's nearest nodes that even their own vector finds only through the sample.
+     * Near copies of a row often link only to that row. No beam reaches them while it is hidden,
+     * but real searches do, so they must not count as misses.
+     */
+    private static int countCutOff(BeamSearch traversal, NodeScorer scorer, Sample sample)
+            throws IOException {
+        int count = 0;
+        for (int i = 1; i <= K; i++) {
+            int node = BeamSearch.node(~sample.nearest.get(i));
+            scorer.fromNode(node);
+            traversal.hide(sample.node);
+            if (traversal.finds(scorer, node, LoadedGraph.BEAM)) continue;
+            traversal.hide(Links.NONE);
+            if (traversal.finds(scorer, node, LoadedGraph.BEAM)) count++;
+        }
+        return count;
     }
 
     private static int hits(RerankedSearch search, Sample sample, int beam) throws IOException {

@@ -25,7 +25,7 @@ import java.util.List;
 public final class GraphCodes implements AutoCloseable {
 
     /** Identifies stored codes. Raise it when their bytes or {@link BeamCalibration} change. */
-    static final int LAYOUT = 1;
+    static final int LAYOUT = 2;
 
     static final int CACHE_LINE_BYTES = 64;
 

@@ -9,12 +9,14 @@ import io.lynse.model.index.IndexParameters;
 import io.lynse.model.index.Metric;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +49,38 @@ class HardDataIT {
     @Tag("size")
     void keepsRecallOnMoreRows(HardData data, String mode) throws IOException {
         assertRecall(data, mode, 16_000, 64);
+    }
+
+    @Test
+    void nearCopiesThatArriveAfterTheirOriginalsNeedNoWiderBeam() throws IOException {
+        List<float[]> originals = HardData.GAUSSIAN.vectors(250, 256, 1);
+        // Like embeddings, the originals have far fewer dimensions than their noise.
+        for (float[] original : originals) {
+            for (int i = 0; i < original.length; i++) original[i] = original[i % 8];
+        }
+        List<float[]> noise = HardData.GAUSSIAN.vectors(5 * originals.size(), 256, 2);
+        var rows = new ArrayList<>(originals);
+        for (float[] offset : noise) {
+            float[] copy = originals.get(rows.size() % originals.size()).clone();
+            for (int i = 0; i < copy.length; i++) copy[i] += offset[i] / 2;
+            rows.add(copy);
+        }
+        try (GraphCodes codes = BuiltGraph.codes(rows, Metric.L2)) {
+            var vectors = new GraphVectors(BuiltGraph.values(rows), Metric.L2, codes);
+            var links = new Links(rows.size(), 16);
+            for (int end : new int[] {originals.size(), rows.size()}) {
+                int[] added = IntStream.range(0, end).filter(row -> !links.contains(row)).toArray();
+                LinkBuilder.build(
+                        links,
+                        new LinkBuilder.Changes(added, new boolean[rows.size()]),
+                        vectors,
+                        new LinkBuilder.Settings(128, 1, 2),
+                        _ -> {},
+                        () -> {});
+            }
+
+            assertThat(new LoadedGraph(links, vectors, () -> {}).beamFactor()).isEqualTo(1);
+        }
     }
 
     static Stream<Arguments> allCases() {
