@@ -30,11 +30,14 @@ public final class LoadedGraph {
     /** The warm-up repeats a few queries, so that it reads few vectors from disk. */
     private static final int WARM_UP_QUERIES = 32;
 
+    private static final Limits WARM_UP_LIMITS = new Limits(BEAM, 10, 0, Integer.MAX_VALUE);
+
     private final Links links;
     private final GraphVectors vectors;
     private final double beamFactor;
     private final Queue<RerankedSearch> idle =
             new ArrayBlockingQueue<>(2 * Runtime.getRuntime().availableProcessors());
+    private volatile boolean searched;
 
     /**
      * Measures the graph's recall, which takes as long as about 100 scans of the codes in cache.
@@ -92,6 +95,13 @@ public final class LoadedGraph {
     public int @Nullable [] nearest(
             float[] query, Limits limits, @Nullable Bits accepted, int[] unlinked)
             throws IOException {
+        if (!searched) searched = true;
+        return search(query, limits, accepted, unlinked);
+    }
+
+    private int @Nullable [] search(
+            float[] query, Limits limits, @Nullable Bits accepted, int[] unlinked)
+            throws IOException {
         if (links.entry() == Links.NONE) return null;
         RerankedSearch search = idle.poll();
         if (search == null) search = new RerankedSearch(links, vectors);
@@ -103,20 +113,27 @@ public final class LoadedGraph {
 
     /** Searches for some of the graph's own rows, so that the JIT compiles the search. */
     public void warmUp(IORunnable checkAborted) throws IOException {
+        var options = new ScanOptions(vectors.metric(), WARM_UP_LIMITS.k);
+        warmUp(
+                SegmentVectors.of(vectors.values().copy())
+                        .map(mapped -> new RowScoringWarmUp(mapped, options)),
+                checkAborted);
+    }
+
+    /** Warms up only the traversal, which every search needs. */
+    public void warmUpTraversal(IORunnable checkAborted) throws IOException {
+        warmUp(Optional.empty(), checkAborted);
+    }
+
+    /** Stops at the first real search, because such searches compile the code that they need. */
+    private void warmUp(Optional<RowScoringWarmUp> scoring, IORunnable checkAborted)
+            throws IOException {
         FloatVectorValues values = vectors.values().copy();
-        var limits = new Limits(BEAM, 10, 0, Integer.MAX_VALUE);
-        Optional<RowScoringWarmUp> scoring =
-                SegmentVectors.of(values)
-                        .map(
-                                mapped ->
-                                        new RowScoringWarmUp(
-                                                mapped,
-                                                new ScanOptions(vectors.metric(), limits.k)));
-        for (int i = 0; i < WARM_UP_SEARCHES; i++) {
+        for (int i = 0; i < WARM_UP_SEARCHES && !searched; i++) {
             checkAborted.run();
             int row = links.rows() / WARM_UP_QUERIES * (i % WARM_UP_QUERIES);
             float[] query = values.vectorValue(row);
-            int[] found = nearest(query, limits, null, new int[0]);
+            int[] found = search(query, WARM_UP_LIMITS, null, new int[0]);
             if (found != null) scoring.ifPresent(kernels -> kernels.run(query, found));
         }
     }

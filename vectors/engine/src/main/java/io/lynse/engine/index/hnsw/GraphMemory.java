@@ -339,7 +339,9 @@ final class GraphMemory {
         LeafReader segment = graph.latestSegment();
         if (!segment.tryIncRef()) return;
         try (AutoCloseable _ = segment::decRef) {
-            loaded.warmUp(() -> abortIfUnused(segment, graph.latestSegment()));
+            IORunnable checkAborted = () -> abortIfUnused(segment, graph.latestSegment());
+            loaded.warmUpTraversal(checkAborted);
+            loaded.warmUp(checkAborted);
         } catch (Exception | InternalError stopped) {
             log.atDebug().setCause(stopped).log("graph warm-up stopped");
         }
