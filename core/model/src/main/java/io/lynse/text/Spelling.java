@@ -34,12 +34,20 @@ public final class Spelling {
 
     /** Returns whether two names differ only in case, separators and a few typing errors. */
     public static boolean isWithin(int editsMax, String a, String b) {
-        return distance(normalize(a), normalize(b)) <= editsMax;
+        String first = normalize(a);
+        String second = normalize(b);
+        // Each start compares all environment variables with all settings.
+        return Math.abs(first.length() - second.length()) <= editsMax
+                && distance(first, second) <= editsMax;
     }
 
     /** Removes the differences between snake_case, kebab-case and camelCase. */
     private static String normalize(String name) {
-        return name.toLowerCase(Locale.ROOT).replaceAll("[-_. ]", "");
+        return name.toLowerCase(Locale.ROOT)
+                .replace("-", "")
+                .replace("_", "")
+                .replace(".", "")
+                .replace(" ", "");
     }
 
     /** Matches a name with a missing or extra suffix, such as a unit. */
