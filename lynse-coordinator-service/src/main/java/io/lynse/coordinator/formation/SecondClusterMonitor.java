@@ -1,5 +1,6 @@
 package io.lynse.coordinator.formation;
 
+import io.lynse.backend.saved.SavedObjectStorage;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.HostStatus;
@@ -38,6 +39,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
     private final HostImage self;
     private final MetadataAuthority authority;
     private final ShardClients shards;
+    private final SavedObjectStorage savedObjects;
     private final Function<HostImage, Optional<HostStatus>> polledStatus;
     private final ConflictMarker conflict;
     private final CompletableFuture<Boolean> leaving = new CompletableFuture<>();
@@ -50,6 +52,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
             HostImage self,
             MetadataAuthority authority,
             ShardClients shards,
+            SavedObjectStorage savedObjects,
             Function<HostImage, Optional<HostStatus>> polledStatus,
             Path dataDirectory) {
         this.polledStatus = polledStatus;
@@ -57,6 +60,7 @@ public final class SecondClusterMonitor implements AutoCloseable {
         this.self = self;
         this.authority = authority;
         this.shards = shards;
+        this.savedObjects = savedObjects;
     }
 
     public void start() {
@@ -154,7 +158,18 @@ public final class SecondClusterMonitor implements AutoCloseable {
                     }
                     return uri;
                 });
-        return SecondClusterPolicy.decide(image, hasData);
+        SecondClusterPolicy.Verdict verdict = SecondClusterPolicy.decide(image, hasData);
+        return verdict == SecondClusterPolicy.Verdict.LEAVE ? checkSavedObjects() : verdict;
+    }
+
+    private SecondClusterPolicy.Verdict checkSavedObjects() {
+        try {
+            return savedObjects.keys("", 1, Deadline.after(CALL_TIMEOUT)).isEmpty()
+                    ? SecondClusterPolicy.Verdict.LEAVE
+                    : SecondClusterPolicy.Verdict.KEEP;
+        } catch (LynseException unavailable) {
+            return SecondClusterPolicy.Verdict.UNDECIDED;
+        }
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.lynse.coordinator.formation;
 import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.LogSettings;
 
 import java.util.Map;
 import java.util.Optional;
@@ -34,15 +34,16 @@ public final class SecondClusterPolicy {
     }
 
     /**
-     * Decides for a host that another cluster lists.
+     * Decides for a host that another cluster lists. Members do not report saved objects, so the
+     * caller must check for those before the host leaves.
      *
      * @param hasData whether a member stores a collection or a log event, by the URI of each member
      *     that responded
      */
     public static Verdict decide(ClusterImage own, Map<String, Boolean> hasData) {
         if (!own.databases().isEmpty() || hasData.containsValue(true)) return Verdict.KEEP;
-        // Members do not report saved objects, but the first one raises the format level.
-        if (own.formatLevel() >= FormatLevel.LOG_LIFECYCLE) return Verdict.KEEP;
+        LogSettings settings = own.logSettings();
+        if (settings != null && !settings.rules().isEmpty()) return Verdict.KEEP;
         boolean allGroupsReported =
                 own.groups().values().stream()
                         .allMatch(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MetadataRecord;
+import io.lynse.model.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,11 @@ import java.util.Optional;
 
 class SecondClusterPolicyTest {
 
+    /** A new cluster starts finalized. */
     private static final ClusterImage EMPTY =
             ClusterImage.initial(
-                    "two", 16, 2, 3, List.of("a:9400"), List.of(FakeSeed.host("a").image()));
+                            "two", 16, 2, 3, List.of("a:9400"), List.of(FakeSeed.host("a").image()))
+                    .withFormatLevel(FormatLevel.LATEST);
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({

@@ -19,6 +19,7 @@ import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.shardclient.LocalChannels;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.stream.ClusterSavedObjects;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceInfo;
@@ -176,10 +177,11 @@ class ClusterNode {
             HostBootstrap.Result bootstrap,
             MetadataAuthority authority,
             ShardClients shards,
+            ClusterSavedObjects savedObjects,
             HostMonitor hosts,
             ClusterNodeSettings node) {
         return new SecondClusterMonitor(
-                bootstrap.self(), authority, shards, hosts::status, node.dataDir());
+                bootstrap.self(), authority, shards, savedObjects, hosts::status, node.dataDir());
     }
 
     /** Runs after the API key check, because the rejection names both clusters. */

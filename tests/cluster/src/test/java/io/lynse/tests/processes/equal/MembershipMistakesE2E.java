@@ -136,6 +136,27 @@ class MembershipMistakesE2E {
     }
 
     @Test
+    void aWipedSoleSeedKeepsAClusterThatHasOnlyASavedQuery() throws Exception {
+        try (var cluster = new EqualCluster("membership-saved-query", 1, 1)) {
+            Node seed = cluster.node(0);
+            List<Node> others = List.of(cluster.addNode(), cluster.addNode());
+            startAll(cluster.nodes());
+            awaitVoters(seed, seed, others.getFirst(), others.getLast());
+            for (Node node : others) node.pause();
+            seed.kill();
+            EqualCluster.awaitHealthy(wipe(seed).start().awaitReady(), 1);
+            Map<String, ?> query = Map.of("name", "errors", "q", "level=error");
+            assertThat(seed.api().post("/api/v1/queries", query).status()).isEqualTo(201);
+
+            for (Node node : others) node.resume();
+
+            Path conflict = seed.dataDirectory().resolve("second-cluster");
+            eventually(() -> assertThat(conflict).content().contains("cluster adopt"));
+            assertThat(seed.api().get("/api/v1/queries").text()).contains("level=error");
+        }
+    }
+
+    @Test
     void twoOfThreeDisksAreLostAndReplaced() throws IOException {
         try (var cluster = new EqualCluster("membership-two-disks", 3, 2)) {
             Node survivor = cluster.node(2);
