@@ -39,6 +39,10 @@ public final class ChunkAggregator {
     private final boolean readsOnlyColumns;
     private final Row row = new Row();
 
+    // New arrays for each chunk would displace the states of the groups from the CPU cache.
+    private int[] keyCodes = {};
+    private int[] argumentCodes = {};
+
     public ChunkAggregator(Aggregation aggregation, EventSelection selection, QueryBudget budget) {
         this.aggregation = aggregation;
         this.selection = selection;
@@ -135,9 +139,37 @@ public final class ChunkAggregator {
     /** Adds the given rows of a chunk, which have passed the selection's chunk filters. */
     public void add(String stream, EventChunk chunk, ChunkReader reader, BitSet rows) {
         if (rows.isEmpty()) return;
+        FieldColumn onlyKey = keysAreStored && readsOnlyColumns ? onlyKeyColumn(reader) : null;
+        if (onlyKey != null) {
+            addByOneKey(stream, chunk, reader, rows, onlyKey);
+            return;
+        }
         KeySlots slots = keysAreStored ? slots(stream, chunk, reader, rows) : null;
         if (slots != null && readsOnlyColumns) addColumns(stream, chunk, reader, rows, slots);
         else addRows(stream, reader, rows, slots);
+    }
+
+    /** Is like {@link #addColumns}, with the codes of the key as the slots. */
+    private void addByOneKey(
+            String stream, EventChunk chunk, ChunkReader reader, BitSet rows, FieldColumn key) {
+        keyCodes = withRoomFor(chunk, keyCodes);
+        int[] codes = key.codes(keyCodes);
+        var counts = new int[key.codeCount()];
+        RowRun.forEach(rows, (from, to) -> count(codes, from, to, counts));
+        GroupTable.@Nullable GroupState[] groupOfCode = table.addCounts(key, counts);
+        if (counts[FieldColumn.ABSENT] > 0) {
+            int sample = rows.nextSetBit(0);
+            while (codes[sample] != FieldColumn.ABSENT) sample = rows.nextSetBit(sample + 1);
+            GroupTable.GroupState group = table.groupOf(row.reset(stream, reader, sample));
+            if (group != null) group.rows += counts[FieldColumn.ABSENT];
+            groupOfCode[FieldColumn.ABSENT] = group;
+        }
+        for (int input = 0; input < aggregation.inputs().size(); input++)
+            addColumn(input, chunk, reader, rows, codes, groupOfCode);
+    }
+
+    private static int[] withRoomFor(EventChunk chunk, int[] buffer) {
+        return buffer.length >= chunk.size() ? buffer : new int[chunk.size() + chunk.size() / 8];
     }
 
     /** Counts the rows of each slot, and then makes one pass over the column of each argument. */
@@ -157,27 +189,20 @@ public final class ChunkAggregator {
                 aggregation.isTimechart()
                         && aggregation.keys().lastIndexOf(LogEvent.TIME) == 0
                         && bucket(chunk.minTimeNanos()) == bucket(chunk.maxTimeNanos());
-        FieldColumn onlyKey = onlyKeyColumn(reader);
-        IntFunction<GroupTable.GroupState> groupOfCode =
-                onlyKey == null ? null : table.groupsOfCodes(onlyKey);
+
         for (int slot = 0; slot < counts.length; slot++) {
             if (counts[slot] == 0) continue;
             budget.checkDeadline(slot);
-            int code = onlyKey == null ? FieldColumn.ABSENT : onlyKey.code(sampleRows[slot]);
-            GroupTable.GroupState group;
-            if (groupOfCode != null && code != FieldColumn.ABSENT) {
-                group = groupOfCode.apply(code);
-            } else {
-                row.reset(stream, reader, sampleRows[slot]);
-                if (inOneBucket) row.set(LogEvent.TIME, Values.instant(chunk.minTimeNanos()));
-                group = table.groupOf(row);
-            }
+
+            row.reset(stream, reader, sampleRows[slot]);
+            if (inOneBucket) row.set(LogEvent.TIME, Values.instant(chunk.minTimeNanos()));
+            GroupTable.GroupState group = table.groupOf(row);
             if (group == null) continue;
             group.rows += counts[slot];
             groupOfSlot[slot] = group;
         }
         for (int input = 0; input < aggregation.inputs().size(); input++)
-            addColumn(input, reader, rows, slots.slots(), groupOfSlot);
+            addColumn(input, chunk, reader, rows, slots.slots(), groupOfSlot);
     }
 
     /** Returns null unless the groups have one key, which is a column of the chunk. */
@@ -186,6 +211,10 @@ public final class ChunkAggregator {
         String key = aggregation.keys().getFirst();
         String name = aggregation.derivedKey(key) == null ? Row.columnName(key) : null;
         return name == null ? null : reader.column(name);
+    }
+
+    private static void count(int[] slots, int from, int to, int[] counts) {
+        for (int at = from; at < to; at++) counts[slots[at]]++;
     }
 
     private static void count(int[] slots, int from, int to, int[] counts, int[] sampleRows) {
@@ -197,6 +226,7 @@ public final class ChunkAggregator {
 
     private void addColumn(
             int index,
+            EventChunk chunk,
             ChunkReader reader,
             BitSet rows,
             int[] slots,
@@ -211,7 +241,8 @@ public final class ChunkAggregator {
         ColumnNumbers numbers = decodesAll ? column.numbers() : null;
         if (numbers != null) {
             var targets = accumulators(groupOfSlot, index, NumberAccumulator[]::new);
-            int[] codes = column.codes();
+            argumentCodes = withRoomFor(chunk, argumentCodes);
+            int[] codes = column.codes(argumentCodes);
             long[] integers = numbers.integers();
             BitSet remaining =
                     integers != null && input.kind() == AccumulatorKind.PERCENTILES

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 
@@ -123,21 +122,30 @@ public final class GroupTable {
     }
 
     /**
-     * Returns the group of each code of a column, other than {@link FieldColumn#ABSENT}. The column
-     * must be the only key.
+     * Adds the row count of each code of a column to its group, and returns the groups by code. The
+     * column must be the only key. {@link FieldColumn#ABSENT} and codes without rows get no group.
      */
-    IntFunction<GroupState> groupsOfCodes(FieldColumn column) {
+    @Nullable GroupState[] addCounts(FieldColumn column, int[] counts) {
+        QueryWork.count((long) QueryWork.ITEM_STEPS * counts.length);
         IntToLongFunction ids = column.valueIds(groupsById::numberOfShape);
-        return code -> {
+        @Nullable GroupState[] groupOfCode = new GroupState[counts.length];
+        for (int code = 1; code < counts.length; code++) {
+            if (counts[code] == 0) continue;
             long id = ids.applyAsLong(code);
             GroupState group = groupsById.get(id);
-            if (group != null) return group;
-            List<@Nullable Object> keyValues = new ArrayList<>(1);
-            keyValues.add(column.value(code));
-            group = group(keyValues);
-            groupsById.put(id, group);
-            return group;
-        };
+            if (group == null) group = groupOfValue(column.value(code), id);
+            group.rows += counts[code];
+            groupOfCode[code] = group;
+        }
+        return groupOfCode;
+    }
+
+    private GroupState groupOfValue(@Nullable Object value, long id) {
+        List<@Nullable Object> keyValues = new ArrayList<>(1);
+        keyValues.add(value);
+        GroupState group = group(keyValues);
+        groupsById.put(id, group);
+        return group;
     }
 
     private GroupState group(List<@Nullable Object> keyValues) {

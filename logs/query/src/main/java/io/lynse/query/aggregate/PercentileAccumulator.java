@@ -1,6 +1,5 @@
 package io.lynse.query.aggregate;
 
-import io.lynse.query.aggregate.RankSummary.Centroid;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.syntax.AggregateCall;
@@ -8,11 +7,8 @@ import io.lynse.query.syntax.AggregateCall;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.List;
 
 /**
  * Computes percentiles: exactly for up to 10,000 values, and within 1% of the rank for more.
@@ -35,7 +31,6 @@ final class PercentileAccumulator extends NumberAccumulator {
     /** The counters take no more memory than their values would take in the buffer. */
     private static final int COUNTERS_PER_VALUE_MAX = Double.BYTES / Character.BYTES;
 
-    private static final int CENTROID_BYTES = 40;
     private static final double[] NO_VALUES = {};
     private static final char[] NO_COUNTERS = {};
 
@@ -48,7 +43,7 @@ final class PercentileAccumulator extends NumberAccumulator {
     private double[] buffer = NO_VALUES;
     private int buffered;
     private RankSummary summary = RankSummary.EMPTY;
-    private @Nullable List<Centroid> received;
+    private @Nullable Centroids received;
 
     PercentileAccumulator(TableMemory memory) {
         this(memory, EXACT_VALUES_MAX);
@@ -191,12 +186,15 @@ final class PercentileAccumulator extends NumberAccumulator {
     }
 
     private void summarizeCounters() {
-        addToSummary(RankSummary.ofCounts(counters));
+        setSummary(summary.withCounts(counters, NO_VALUES, 0));
         Arrays.fill(counters, (char) 0);
     }
 
     private void addToSummary(RankSummary more) {
-        RankSummary merged = summary.merge(more);
+        setSummary(summary.merge(more));
+    }
+
+    private void setSummary(RankSummary merged) {
         memory.add(merged.bytes() - summary.bytes());
         summary = merged;
     }
@@ -224,7 +222,8 @@ final class PercentileAccumulator extends NumberAccumulator {
     /** Moves the added values of another thread's accumulator here. */
     void moveFrom(PercentileAccumulator other) {
         growCounters(other.counters.length);
-        if (!tryAddCounters(other.counters)) addToSummary(RankSummary.ofCounts(other.counters));
+        if (!tryAddCounters(other.counters))
+            setSummary(summary.withCounts(other.counters, NO_VALUES, 0));
         addToSummary(other.summary);
         for (int i = 0; i < other.buffered; i++) addDouble(other.buffer[i]);
         other.buffered = 0;
@@ -243,15 +242,18 @@ final class PercentileAccumulator extends NumberAccumulator {
         return true;
     }
 
-    /** Returns all values as centroids, in ascending order. */
-    private List<Centroid> centroids() {
-        summarizeBuffer();
-        summarizeCounters();
-        var all = new ArrayList<Centroid>();
-        summary.addCentroidsTo(all);
-        if (received == null) return all;
-        all.addAll(received);
-        all.sort(Comparator.comparingDouble(Centroid::value));
+    /** Returns all values as centroids. */
+    private Centroids centroids() {
+        if (counters.length == 0) {
+            summarizeBuffer();
+        } else {
+            setSummary(summary.withCounts(counters, buffer, buffered));
+            Arrays.fill(counters, (char) 0);
+            buffered = 0;
+        }
+        if (received != null && summary.total() == 0) return received;
+        Centroids all = summary.toCentroids();
+        if (received != null) all.addAll(received);
         return all;
     }
 
@@ -264,10 +266,7 @@ final class PercentileAccumulator extends NumberAccumulator {
             out.writeLong(buffered).writeDoubles(buffer, buffered);
             return;
         }
-        List<Centroid> centroids = centroids();
-        out.writeLong(centroids.size());
-        for (Centroid centroid : centroids)
-            out.writeDouble(centroid.value()).writeLong(centroid.weight());
+        centroids().write(out);
     }
 
     @Override
@@ -275,10 +274,9 @@ final class PercentileAccumulator extends NumberAccumulator {
         boolean centroids = in.readBoolean();
         int size = in.readCount();
         if (centroids) {
-            memory.add((long) CENTROID_BYTES * size);
-            if (received == null) received = new ArrayList<>(size);
-            for (int i = 0; i < size; i++)
-                received.add(new Centroid(in.readDouble(), in.readLong()));
+            memory.add((long) Centroids.ENTRY_BYTES * size);
+            if (received == null) received = new Centroids(size);
+            received.read(in, size);
         } else if (buffered + size <= exactValuesMax) {
             if (buffered + size > buffer.length) resizeBuffer(buffered + size);
             in.readDoubles(buffer, buffered, size);
@@ -290,7 +288,7 @@ final class PercentileAccumulator extends NumberAccumulator {
 
     @Override
     public @Nullable Object result(AggregateCall call) {
-        if (isApproximate()) return Accumulator.finite(estimate(call.percentile()));
+        if (isApproximate()) return Accumulator.finite(centroids().estimate(call.percentile()));
         expandCounters();
         if (buffered == 0) return null;
         // In binary arithmetic, 99.9 percent of 1,000 would not be a whole rank.
@@ -302,33 +300,7 @@ final class PercentileAccumulator extends NumberAccumulator {
         double below = QuickSelect.select(buffer, 0, buffered, rank);
         if (hundredths % 100 == 0) return below;
         double above = QuickSelect.select(buffer, rank + 1, buffered, rank + 1);
-        return Accumulator.finite(interpolate(below, above, hundredths % 100 / 100.0));
-    }
-
-    /** Interpolates between two centroids, each of which stands at the middle of its ranks. */
-    private double estimate(double percentile) {
-        List<Centroid> centroids = centroids();
-        long weights = 0;
-        for (Centroid centroid : centroids) weights += centroid.weight();
-        double rank = weights * (percentile / 100.0);
-        double middle = centroids.getFirst().weight() / 2.0;
-        if (rank <= middle) return centroids.getFirst().value();
-        for (int i = 1; i < centroids.size(); i++) {
-            Centroid below = centroids.get(i - 1);
-            Centroid above = centroids.get(i);
-            double distance = (below.weight() + above.weight()) / 2.0;
-            if (rank <= middle + distance)
-                return interpolate(below.value(), above.value(), (rank - middle) / distance);
-            middle += distance;
-        }
-        return centroids.getLast().value();
-    }
-
-    private static double interpolate(double below, double above, double share) {
-        // The difference of two huge numbers with opposite signs overflows.
-        return Double.isFinite(above - below)
-                ? below + (above - below) * share
-                : below * (1 - share) + above * share;
+        return Accumulator.finite(Centroids.interpolate(below, above, hundredths % 100 / 100.0));
     }
 
     @Override

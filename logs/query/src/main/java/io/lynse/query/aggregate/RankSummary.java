@@ -3,7 +3,6 @@ package io.lynse.query.aggregate;
 import io.lynse.query.budget.QueryWork;
 
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * A few hundred of many values, in ascending order, with bounds on their ranks. Immutable.
@@ -27,9 +26,6 @@ final class RankSummary {
     /** A new batch uses only a part of the allowed gap, so that later merges can drop entries. */
     private static final double BATCH_RESOLUTION = RESOLUTION / 4;
 
-    /** A value that stands for the given number of neighboring values. */
-    record Centroid(double value, long weight) {}
-
     private final long total;
     private final int size;
     private final long[] keys;
@@ -46,10 +42,7 @@ final class RankSummary {
 
     /** Summarizes the first {@code count} values. */
     static RankSummary ofValues(double[] values, int count) {
-        QueryWork.count(8L * count);
-        var sorted = new long[count];
-        for (int i = 0; i < count; i++) sorted[i] = key(values[i]);
-        RadixSort.sort(sorted);
+        long[] sorted = sortedKeys(values, count);
         var builder = new Builder(count, BATCH_RESOLUTION, count);
         for (int end = 0; end < count; ) {
             // Skipping the values that the builder would drop is faster than adding them.
@@ -64,15 +57,49 @@ final class RankSummary {
         return builder.build();
     }
 
-    /** Summarizes integers, given the count of each integer from 0. */
-    static RankSummary ofCounts(char[] counts) {
+    /**
+     * Returns a summary that also has counted integers, and the first {@code count} of some other
+     * values.
+     *
+     * @param counts the count of each integer from 0
+     */
+    RankSummary withCounts(char[] counts, double[] values, int count) {
         QueryWork.count(counts.length);
-        int total = 0;
-        for (char count : counts) total += count;
-        var builder = new Builder(total, BATCH_RESOLUTION, total);
-        for (int value = 0, rank = 0; rank < total; rank += counts[value++])
-            if (counts[value] > 0) builder.add(key(value), rank, rank + counts[value]);
-        return builder.build();
+        long[] sorted = sortedKeys(values, count);
+        int added = count + sum(counts);
+        var builder = new Builder(added, size == 0 ? RESOLUTION : BATCH_RESOLUTION, added);
+        for (int integer = nextCounted(counts, 0), next = 0, rank = 0; rank < added; ) {
+            long counted = integer < counts.length ? key(integer) : Long.MAX_VALUE;
+            long key = next < count ? Math.min(counted, sorted[next]) : counted;
+            int smaller = rank;
+            for (; next < count && sorted[next] == key; next++) rank++;
+            if (key == counted) {
+                rank += counts[integer];
+                integer = nextCounted(counts, integer + 1);
+            }
+            builder.add(key, smaller, rank);
+        }
+        return size == 0 ? builder.build() : merge(builder.build());
+    }
+
+    private static int sum(char[] counts) {
+        int sum = 0;
+        for (char count : counts) sum += count;
+        return sum;
+    }
+
+    private static int nextCounted(char[] counts, int from) {
+        int integer = from;
+        while (integer < counts.length && counts[integer] == 0) integer++;
+        return integer;
+    }
+
+    private static long[] sortedKeys(double[] values, int count) {
+        QueryWork.count(8L * count);
+        var sorted = new long[count];
+        for (int i = 0; i < count; i++) sorted[i] = key(values[i]);
+        RadixSort.sort(sorted);
+        return sorted;
     }
 
     /** Returns a number with the order of {@link Double#compare}. */
@@ -124,25 +151,27 @@ final class RankSummary {
     }
 
     /**
-     * Appends the entries as centroids, each of which takes half of the gaps beside it. A frequent
+     * Returns the entries as centroids, each of which takes half of the gaps beside it. A frequent
      * value gets a centroid of weight 1 at each end, so that interpolation returns exactly that
      * value for all of its ranks.
      */
-    void addCentroidsTo(List<Centroid> centroids) {
+    Centroids toCentroids() {
+        var centroids = new Centroids(2 * size);
         long rank = 0;
         for (int i = 0; i < size; i++) {
             double value = Double.longBitsToDouble(flipNegative(keys[i]));
             long weight = (notGreaterMin[i] + smallerThanEntry(i + 1)) / 2 - rank;
             double gapMax = RESOLUTION * Math.sqrt((double) rank * (total - rank));
             if (notGreaterMin[i] - smallerMax[i] > Math.max(2, gapMax / 2)) {
-                centroids.add(new Centroid(value, 1));
-                centroids.add(new Centroid(value, weight - 2));
-                centroids.add(new Centroid(value, 1));
+                centroids.add(value, 1);
+                centroids.add(value, weight - 2);
+                centroids.add(value, 1);
             } else {
-                centroids.add(new Centroid(value, weight));
+                centroids.add(value, weight);
             }
             rank += weight;
         }
+        return centroids;
     }
 
     /** Receives entries in ascending order, and drops the entries that are not needed. */

@@ -73,9 +73,9 @@ public final class ValueInput {
     }
 
     public double readDouble() {
-        long bits = 0;
-        for (int i = 0; i < Double.BYTES; i++) bits = (bits << 8) | (readByte() & 0xff);
-        return Double.longBitsToDouble(bits);
+        if (bytes.length - position < Double.BYTES) throw malformed();
+        position += Double.BYTES;
+        return (double) ValueOutput.DOUBLES.get(bytes, position - Double.BYTES);
     }
 
     public void readDoubles(double[] into, int offset, int count) {

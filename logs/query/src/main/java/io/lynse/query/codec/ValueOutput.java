@@ -6,7 +6,10 @@ import io.lynse.wire.Varints;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +37,9 @@ public final class ValueOutput {
     static final byte BOOLEAN = 4;
     static final byte TIME = 5;
     static final byte LIST = 6;
+
+    static final VarHandle DOUBLES =
+            MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.BIG_ENDIAN);
 
     /**
      * A larger message is collected in blocks. G1 places each array of half a region or more in
@@ -83,8 +89,8 @@ public final class ValueOutput {
 
     public ValueOutput writeDouble(double value) {
         reserve(Double.BYTES);
-        long bits = Double.doubleToRawLongBits(value);
-        for (int shift = 56; shift >= 0; shift -= 8) bytes[size++] = (byte) (bits >>> shift);
+        DOUBLES.set(bytes, size, value);
+        size += Double.BYTES;
         return this;
     }
 

@@ -34,6 +34,15 @@ public interface FieldColumn {
     /** Returns the code of each row of the chunk. The caller must not modify the array. */
     int[] codes();
 
+    /**
+     * Is like {@link #codes()}, but may fill and return a buffer instead of allocating an array.
+     *
+     * @param buffer has at least one element per row. The column does not keep it.
+     */
+    default int[] codes(int[] buffer) {
+        return codes();
+    }
+
     /** Returns a String, Long, Double or Boolean, or null for {@link #ABSENT}. */
     @Nullable Object value(int code);
 

@@ -103,6 +103,21 @@ class PercentileAccumulatorTest {
     }
 
     @Test
+    void bufferedValuesTakeTheirRanksBetweenCountedIntegers() {
+        PercentileAccumulator accumulator = accumulator();
+        for (int i = 0; i < 16_000; i++) accumulator.addLong(i % 2);
+        double[] uncounted = {900.5, 0.5, -3, -0.0};
+        for (int i = 0; i < 4_000; i++) accumulator.addDouble(uncounted[i % 4]);
+
+        Map.of(4, -3.0, 11, 0.0, 49, 0.0, 51, 0.5, 54, 0.5, 56, 1.0, 94, 1.0, 96, 900.5)
+                .forEach(
+                        (percent, value) ->
+                                assertThat(percentile(accumulator, percent))
+                                        .as("p%d", percent)
+                                        .isEqualTo(value));
+    }
+
+    @Test
     void mergesBothEncodingsOfRelease030() {
         var exact = new ValueOutput().writeBoolean(false).writeLong(1).writeDouble(20);
         var centroids = new ValueOutput().writeBoolean(true).writeLong(2);
