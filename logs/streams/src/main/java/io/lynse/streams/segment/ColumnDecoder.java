@@ -60,6 +60,8 @@ final class ColumnDecoder implements FieldColumn {
 
     private int[] sparseRows = NONE;
     private int lastPosition;
+    private int firstRow = -1;
+    private int firstCode;
     private @Nullable Object @Nullable [] decoded;
     private @Nullable ColumnNumbers numbers;
     private @Nullable ByteCursor rowsFrame;
@@ -76,18 +78,25 @@ final class ColumnDecoder implements FieldColumn {
 
     /** Reads the whole column, so that the methods of {@link FieldColumn} cannot fail. */
     ColumnDecoder load() {
+        if (values == null && rowsFrame == null && info.rowsBytes() > 0) {
+            FrameReader.Pair both =
+                    frames.readPair(info.offset(), info.valuesBytes(), info.rowsBytes());
+            values = decodeValues(both.first());
+            rowsFrame = both.second();
+        }
         values();
         rowsFrame();
         return this;
     }
 
     private ValueList values() {
-        if (values == null) {
-            ByteCursor in = frames.read(info.offset(), info.valuesBytes());
-            if (info.types().size() > 1) types = PackedLongs.readInts(in, info.valueCount());
-            values = ValueList.read(in, info.valueCount());
-        }
+        if (values == null) values = decodeValues(frames.read(info.offset(), info.valuesBytes()));
         return values;
+    }
+
+    private ValueList decodeValues(ByteCursor in) {
+        if (info.types().size() > 1) types = PackedLongs.readInts(in, info.valueCount());
+        return ValueList.read(in, info.valueCount());
     }
 
     private ByteCursor rowsFrame() {
@@ -133,6 +142,7 @@ final class ColumnDecoder implements FieldColumn {
         if (codes.length == 0) {
             if (dense && info.valueCount() == 1) return 1;
             if (dense && info.valueCount() == chunkRows) return row + 1;
+            if (dense && (firstRow < 0 || firstRow == row)) return codeOfFirstRow(row);
             readRows();
         }
         if (sparseRows.length == 0) return codes[row];
@@ -140,6 +150,13 @@ final class ColumnDecoder implements FieldColumn {
         return position < sparseRows.length && sparseRows[position] == row
                 ? codes[position]
                 : ABSENT;
+    }
+
+    /** A lookup reads one row, so the codes are unpacked only for a second row. */
+    private int codeOfFirstRow(int row) {
+        if (firstRow < 0) firstCode = (int) PackedLongs.get(rowsFrame(), chunkRows, row) + 1;
+        firstRow = row;
+        return firstCode;
     }
 
     /** Returns the position of the first sparse row that is not before the given row. */
@@ -161,6 +178,13 @@ final class ColumnDecoder implements FieldColumn {
         var expanded = new int[chunkRows];
         for (int i = 0; i < sparseRows.length; i++) expanded[sparseRows[i]] = codes[i];
         return expanded;
+    }
+
+    @Override
+    public int[] codes(int[] buffer) {
+        if (codes.length > 0 || !dense || info.rowsBytes() == 0) return codes();
+        PackedLongs.readInts(rowsFrame(), chunkRows, 1, buffer);
+        return buffer;
     }
 
     @Override

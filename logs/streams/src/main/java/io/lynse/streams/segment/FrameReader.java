@@ -30,15 +30,36 @@ final class FrameReader {
 
     /** Returns the content of a frame, which is followed by zeros. */
     ByteCursor read(long position, int length) {
-        var frame = new ByteCursor(readChecksummed(position, length), 0);
+        return content(readChecksummed(position, length), 0, length);
+    }
+
+    /** The contents of two adjacent frames. */
+    record Pair(ByteCursor first, ByteCursor second) {}
+
+    /** Reads two adjacent frames. A local file needs only one system call for both. */
+    Pair readPair(long position, int firstLength, int secondLength) {
+        // A remote input locates each frame separately.
+        if (!(input instanceof LocalSegmentInput))
+            return new Pair(
+                    read(position, firstLength), read(position + firstLength, secondLength));
+        byte[] bytes = readUnverified(position, firstLength + secondLength);
+        verifyElement(position, bytes, 0, firstLength);
+        verifyElement(position, bytes, firstLength, secondLength);
+        return new Pair(
+                content(bytes, 0, firstLength),
+                content(bytes, firstLength, firstLength + secondLength));
+    }
+
+    private ByteCursor content(byte[] bytes, int start, int end) {
+        var frame = new ByteCursor(bytes, start);
         int codec = frame.readByte();
         if (codec == FrameWriter.PLAIN) {
-            Arrays.fill(frame.array(), length - Integer.BYTES, length, (byte) 0);
+            Arrays.fill(bytes, end - Integer.BYTES, end, (byte) 0);
             return frame;
         }
         int contentBytes = frame.readVarint();
         var content = new byte[contentBytes + PADDING_BYTES];
-        int compressedBytes = length - Integer.BYTES - frame.position();
+        int compressedBytes = end - Integer.BYTES - frame.position();
         decompressor(codec)
                 .decompress(
                         frame.array(), frame.position(), compressedBytes, content, 0, contentBytes);
@@ -56,27 +77,51 @@ final class FrameReader {
     boolean probeBloomFilter(long position, int pages, long hash) {
         long page =
                 position + (long) BloomPages.pageOf(hash, pages) * ChunkDirectory.BLOOM_PAGE_BYTES;
-        return BloomPages.mayContain(readChecksummed(page, ChunkDirectory.BLOOM_PAGE_BYTES), hash);
+        return BloomPages.mayContain(
+                readChecksummed(page, ChunkDirectory.BLOOM_PAGE_BYTES), 0, hash);
+    }
+
+    /**
+     * Returns the verified pages of a Bloom filter, each with its checksum, and less than a page of
+     * padding.
+     */
+    byte[] readBloomFilter(long position, int pages) {
+        int length = pages * ChunkDirectory.BLOOM_PAGE_BYTES;
+        byte[] bytes = readUnverified(position, length);
+        for (int start = 0; start < length; start += ChunkDirectory.BLOOM_PAGE_BYTES)
+            verifyElement(position, bytes, start, ChunkDirectory.BLOOM_PAGE_BYTES);
+        return bytes;
     }
 
     /** Reads bytes that end with their checksum, and verifies it. */
     byte[] readChecksummed(long position, int length) {
         byte[] bytes = readUnverified(position, length);
-        int covered = length - Integer.BYTES;
-        verify(position, bytes, covered, new ByteCursor(bytes, covered).readInt());
+        verifyElement(position, bytes, 0, length);
         return bytes;
     }
 
     /** Reads bytes whose checksum is stored elsewhere, and verifies it. */
     byte[] readChecksummed(long position, int length, int crc32c) {
         byte[] bytes = readUnverified(position, length);
-        verify(position, bytes, length, crc32c);
+        verify(position, bytes, 0, length, crc32c);
         return bytes;
     }
 
-    private void verify(long position, byte[] bytes, int length, int crc32c) {
-        if (Checksums.crc32c(bytes, 0, length) != crc32c)
-            throw corrupt("checksum mismatch in the " + length + " bytes at offset " + position);
+    /**
+     * Verifies a range that ends with its checksum, in the bytes that were read from a position.
+     */
+    private void verifyElement(long position, byte[] bytes, int start, int length) {
+        int covered = length - Integer.BYTES;
+        verify(position, bytes, start, covered, new ByteCursor(bytes, start + covered).readInt());
+    }
+
+    private void verify(long position, byte[] bytes, int start, int length, int crc32c) {
+        if (Checksums.crc32c(bytes, start, length) != crc32c)
+            throw corrupt(
+                    "checksum mismatch in the "
+                            + length
+                            + " bytes at offset "
+                            + (position + start));
     }
 
     private byte[] readUnverified(long position, int length) {

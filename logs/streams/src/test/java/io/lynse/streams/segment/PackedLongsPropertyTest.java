@@ -31,6 +31,15 @@ class PackedLongsPropertyTest {
                             PackedLongs.readScaled(
                                     new ByteCursor(out.array(), 0), values.length, -5, 1000))
                     .isEqualTo(Arrays.stream(values).map(n -> 1000 * n - 5).toArray());
+            for (int i = 0; i < values.length; i += 1 + random.nextInt(30))
+                assertThat(PackedLongs.get(new ByteCursor(out.array(), 0), values.length, i))
+                        .isEqualTo(values[i]);
+            var reused = new int[values.length + 1];
+            Arrays.fill(reused, -1);
+            PackedLongs.readInts(new ByteCursor(out.array(), 0), values.length, -7, reused);
+            assertThat(reused)
+                    .startsWith(Arrays.stream(values).mapToInt(n -> (int) n - 7).toArray())
+                    .endsWith(-1);
             for (long number : choices)
                 assertThat(
                                 PackedLongs.find(

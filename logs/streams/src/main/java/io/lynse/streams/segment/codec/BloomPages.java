@@ -41,12 +41,13 @@ public final class BloomPages {
         return (int) (((hash >>> 32) * pageCount) >>> 32);
     }
 
-    public static boolean mayContain(byte[] page, long hash) {
+    /** Probes the page that begins at {@code start}. */
+    public static boolean mayContain(byte[] bytes, int start, long hash) {
         long state = hash;
         for (int probe = 0; probe < PROBES; probe++) {
             state *= MULTIPLIER;
             int bit = (int) (state >>> PROBE_SHIFT);
-            if ((page[bit >>> 3] & (1 << (bit & 7))) == 0) return false;
+            if ((bytes[start + (bit >>> 3)] & (1 << (bit & 7))) == 0) return false;
         }
         return true;
     }

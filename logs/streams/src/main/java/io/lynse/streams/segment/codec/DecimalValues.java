@@ -88,7 +88,7 @@ public final class DecimalValues implements ValueList {
 
     @Override
     public int size() {
-        return shapes.shapeOfValues().length;
+        return shapes.valueCount();
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.lynse.streams.segment.codec;
 import io.lynse.events.model.ByteWords;
 import io.lynse.query.source.AsciiSearch;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -21,18 +23,31 @@ final class HexValues implements ValueList {
 
     private final ValueShapes shapes;
     private final byte[] digits;
-    private final int[] offsets;
+    private final int firstOffset;
+
+    /** Ids mostly have one shape, and a lookup then needs no offsets. */
+    private int @Nullable [] offsets;
 
     HexValues(ByteCursor in, int size) {
         shapes = new ValueShapes(in, size);
         digits = in.array();
-        offsets = new int[size + 1];
-        var lengths = new int[shapes.shapeCount()];
-        for (int shape = 0; shape < lengths.length; shape++)
-            lengths[shape] = (shapes.digitPositions(shape).length + 1) / 2;
-        int[] shapeOfValue = shapes.shapeOfValues();
-        offsets[0] = in.position();
-        for (int i = 0; i < size; i++) offsets[i + 1] = offsets[i] + lengths[shapeOfValue[i]];
+        firstOffset = in.position();
+    }
+
+    private int packedBytes(int shape) {
+        return (shapes.digitPositions(shape).length + 1) / 2;
+    }
+
+    /** Returns the start of each value, and the end of the last. */
+    private int[] offsets() {
+        if (offsets == null) {
+            var all = new int[size() + 1];
+            all[0] = firstOffset;
+            for (int i = 0; i < all.length - 1; i++)
+                all[i + 1] = all[i] + packedBytes(shapes.shapeOf(i));
+            offsets = all;
+        }
+        return offsets;
     }
 
     static boolean tryWrite(BytesDictionary values, int[] ids, ByteSink out) {
@@ -87,7 +102,7 @@ final class HexValues implements ValueList {
 
     @Override
     public int size() {
-        return offsets.length - 1;
+        return shapes.valueCount();
     }
 
     @Override
@@ -97,7 +112,8 @@ final class HexValues implements ValueList {
         shapes.appendShape(shape, out);
         byte[] bytes = out.array();
         int[] positions = shapes.digitPositions(shape);
-        int offset = offsets[index];
+        int offset =
+                shapes.shapeCount() == 1 ? firstOffset + index * packedBytes(0) : offsets()[index];
         for (int digit = 0; digit < positions.length; digit++) {
             int value = (digits[offset + (digit >> 1)] >> ((digit & 1) << 2)) & 0xF;
             bytes[start + positions[digit]] = (byte) ValueShapes.DIGITS.charAt(value);
@@ -152,8 +168,8 @@ final class HexValues implements ValueList {
     private BitSet candidatesByDigits(int[] wanted) {
         for (int shape = 0; shape < shapes.shapeCount(); shape++) {
             if (shapes.digitPositions(shape).length <= wanted.length) continue;
-            BitSet matches = TextValues.search(digits, offsets, wholeBytes(wanted, 0));
-            matches.or(TextValues.search(digits, offsets, wholeBytes(wanted, 1)));
+            BitSet matches = TextValues.search(digits, offsets(), wholeBytes(wanted, 0));
+            matches.or(TextValues.search(digits, offsets(), wholeBytes(wanted, 1)));
             return matches;
         }
         // No value has more digits than the text, so a match has each digit at the same offset.
@@ -162,10 +178,18 @@ final class HexValues implements ValueList {
         byte first = (byte) (wanted[0] | (wanted[1] << 4));
         byte end = (byte) (wanted[2 * last] | (wanted[2 * last + 1] << 4));
         var matches = new BitSet();
-        for (int i = 0; i < offsets.length - 1; i++)
-            if (digits[offsets[i]] == first
-                    && offsets[i] + last < offsets[i + 1]
-                    && digits[offsets[i] + last] == end) matches.set(i);
+        if (shapes.shapeCount() == 1) {
+            int stride = packedBytes(0);
+            int count = last < stride ? size() : 0;
+            for (int i = 0, at = firstOffset; i < count; i++, at += stride)
+                if (digits[at] == first && digits[at + last] == end) matches.set(i);
+            return matches;
+        }
+        int[] starts = offsets();
+        for (int i = 0; i < starts.length - 1; i++)
+            if (digits[starts[i]] == first
+                    && starts[i] + last < starts[i + 1]
+                    && digits[starts[i] + last] == end) matches.set(i);
         return matches;
     }
 

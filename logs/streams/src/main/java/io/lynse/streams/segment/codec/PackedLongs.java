@@ -1,5 +1,6 @@
 package io.lynse.streams.segment.codec;
 
+import java.util.Arrays;
 import java.util.BitSet;
 
 /**
@@ -119,6 +120,32 @@ public final class PackedLongs {
         return values;
     }
 
+    /** Returns one number of a list, mostly without unpacking the others. */
+    public static long get(ByteCursor in, int count, int index) {
+        if (in.array()[in.position()] == DELTA) return readLongs(in, count)[index];
+        in.skip(1);
+        skipGroups(in, index - index % GROUP_SIZE);
+        long base = in.readSigned();
+        int width = in.readByte();
+        int bit = (index % GROUP_SIZE) * width;
+        long word = (long) ByteCursor.LONGS.get(in.array(), in.position() + (bit >>> 3));
+        return base + (width == Long.SIZE ? word : (word >>> (bit & 7)) & ((1L << width) - 1));
+    }
+
+    /** Moves the cursor to the end of a list. */
+    static void skip(ByteCursor in, int count) {
+        boolean delta = in.readByte() == DELTA;
+        if (delta) in.readVarlong();
+        skipGroups(in, delta ? count - 1 : count);
+    }
+
+    private static void skipGroups(ByteCursor in, int count) {
+        for (int left = count; left > 0; left -= GROUP_SIZE) {
+            in.readVarlong();
+            in.skip(Math.ceilDiv(Math.min(left, GROUP_SIZE) * in.readByte(), Byte.SIZE));
+        }
+    }
+
     /** Returns the indexes at which a list has the number, mostly without unpacking the list. */
     public static BitSet find(ByteCursor in, int count, long number) {
         var found = new long[Math.ceilDiv(count, Long.SIZE)];
@@ -167,35 +194,57 @@ public final class PackedLongs {
     /** Reads numbers that fit into an int, and adds {@code addend} to each. */
     public static int[] readInts(ByteCursor in, int count, int addend) {
         var values = new int[count];
+        readInts(in, count, addend, values);
+        return values;
+    }
+
+    /** Reads into the start of an array. */
+    public static void readInts(ByteCursor in, int count, int addend, int[] values) {
         boolean delta = in.readByte() == DELTA;
         if (delta) values[0] = (int) in.readSigned() + addend;
         for (int start = delta ? 1 : 0; start < count; start += GROUP_SIZE)
             readGroup(in, values, start, Math.min(count, start + GROUP_SIZE), delta ? 0 : addend);
         if (delta) for (int i = 1; i < count; i++) values[i] += values[i - 1];
-        return values;
     }
 
-    /** Reads into a range that holds zeros. */
     private static void readGroup(ByteCursor in, int[] into, int from, int to, int addend) {
         int base = (int) in.readSigned() + addend;
         int width = in.readByte();
-        if (width == 0 && base == 0) return;
+        if (width == 0) {
+            Arrays.fill(into, from, to, base);
+            return;
+        }
         int mask = width >= Integer.SIZE ? -1 : (1 << width) - 1;
         byte[] bytes = in.array();
         int start = in.skip(Math.ceilDiv((to - from) * width, Byte.SIZE));
         int i = from;
         // One word holds at least four numbers of the widths that dictionary codes have.
-        int bit = 0;
-        for (; width <= UNALIGNED_WIDTH_MAX / 4 && i + 4 <= to; i += 4, bit += 4 * width) {
-            long word = (long) ByteCursor.LONGS.get(bytes, start + (bit >>> 3)) >>> (bit & 7);
-            into[i] = base + ((int) word & mask);
-            into[i + 1] = base + ((int) (word >>>= width) & mask);
-            into[i + 2] = base + ((int) (word >>>= width) & mask);
-            into[i + 3] = base + ((int) (word >>> width) & mask);
+        if (width <= UNALIGNED_WIDTH_MAX / 4) {
+            i += (to - from) & -Byte.SIZE;
+            readEights(bytes, start, width, base, into, from, i);
         }
-        for (; i < to; i++, bit += width) {
+        for (int bit = (i - from) * width; i < to; i++, bit += width) {
             long word = (long) ByteCursor.LONGS.get(bytes, start + (bit >>> 3));
             into[i] = base + ((int) (word >>> (bit & 7)) & mask);
+        }
+    }
+
+    /** Eight numbers take {@code width} whole bytes, so all shifts are the same in each round. */
+    private static void readEights(
+            byte[] bytes, int start, int width, int base, int[] into, int from, int to) {
+        int mask = (1 << width) - 1;
+        for (int i = from, at = start; i < to; i += Byte.SIZE, at += width) {
+            long low = (long) ByteCursor.LONGS.get(bytes, at);
+            into[i] = base + ((int) low & mask);
+            into[i + 1] = base + ((int) (low >>>= width) & mask);
+            into[i + 2] = base + ((int) (low >>>= width) & mask);
+            into[i + 3] = base + ((int) (low >>> width) & mask);
+            long high =
+                    (long) ByteCursor.LONGS.get(bytes, at + (width >>> 1)) >>> (4 * (width & 1));
+            into[i + 4] = base + ((int) high & mask);
+            into[i + 5] = base + ((int) (high >>>= width) & mask);
+            into[i + 6] = base + ((int) (high >>>= width) & mask);
+            into[i + 7] = base + ((int) (high >>> width) & mask);
         }
     }
 

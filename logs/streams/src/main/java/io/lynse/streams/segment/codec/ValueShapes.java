@@ -38,12 +38,18 @@ final class ValueShapes {
     }
 
     private final TextValues shapes;
+    private final int size;
+
+    /** Empty if there is one shape. */
     private final int[] shapeOfValue;
+
     private final int[][] digitPositions;
 
     ValueShapes(ByteCursor in, int size) {
         shapes = new TextValues(in, in.readVarint());
-        shapeOfValue = PackedLongs.readInts(in, size);
+        this.size = size;
+        if (shapes.size() == 1) PackedLongs.skip(in, size);
+        shapeOfValue = shapes.size() == 1 ? new int[0] : PackedLongs.readInts(in, size);
         digitPositions = new int[shapes.size()][];
         var shape = new ByteSink();
         for (int id = 0; id < shapes.size(); id++) {
@@ -157,13 +163,12 @@ final class ValueShapes {
         return shapes.size();
     }
 
-    /** Returns the shape of each value. The caller must not modify the array. */
-    int[] shapeOfValues() {
-        return shapeOfValue;
+    int valueCount() {
+        return size;
     }
 
     int shapeOf(int index) {
-        return shapeOfValue[index];
+        return shapeOfValue.length == 0 ? 0 : shapeOfValue[index];
     }
 
     int[] digitPositions(int shape) {
