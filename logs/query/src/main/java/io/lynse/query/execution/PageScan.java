@@ -70,7 +70,7 @@ final class PageScan {
 
     /** Returns the encoded page. */
     byte[] run(List<StreamChunk> chunks, ScanThreads threads) {
-        var ordered = new ArrayList<>(chunks);
+        List<StreamChunk> ordered = withoutRuledOut(chunks);
         if (after != null) ordered.removeIf(each -> precedes(lastRank(each.chunk()), after.rank()));
         ordered.sort(
                 (a, b) -> direction * Long.compare(firstRank(a.chunk()), firstRank(b.chunk())));
@@ -83,6 +83,20 @@ final class PageScan {
         return ResultPage.encode(
                 new ResultPage.Header(range.lastSequence(), scanned.get(), matches.get(), hasMore),
                 rows);
+    }
+
+    /** Probing a filter in memory costs less than sorting the chunk and passing it to a thread. */
+    private List<StreamChunk> withoutRuledOut(List<StreamChunk> chunks) {
+        var remaining = new ArrayList<StreamChunk>();
+        long skippedEvents = 0;
+        for (StreamChunk each : chunks) {
+            EventChunk chunk = each.chunk();
+            if (selection.rulesOutInMemory(chunk) && range.contains(chunk))
+                skippedEvents += chunk.size();
+            else remaining.add(each);
+        }
+        if (after == null) scanned.addAndGet(skippedEvents);
+        return remaining;
     }
 
     private PageRows startPage() {

@@ -20,10 +20,6 @@ public final class BatchChunk implements EventChunk {
         }
     }
 
-    /** With these, {@link AnsiFreeChunkReader} presents values that the batch does not store. */
-    private static final List<EscapeMarker> COLOURS =
-            List.of(EscapeMarker.ESC, EscapeMarker.RSYSLOG_ESC);
-
     private final List<Numbered> batches;
     private final int size;
     private final long minTimeNanos;
@@ -78,7 +74,7 @@ public final class BatchChunk implements EventChunk {
 
     @Override
     public boolean lacks(RequiredValue value) {
-        return lacks(new RequiredText(value.text(), COLOURS));
+        return lacks(new RequiredText(value.text(), EscapeMarker.COLOURS));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lynse.query.source;
 
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -16,6 +17,9 @@ public enum EscapeMarker {
     HEX_BYTE("\\x"),
     SLASH("\\/"),
     QUOTE("\\\"");
+
+    /** With these, {@link AnsiFreeChunkReader} presents values that a chunk does not store. */
+    public static final List<EscapeMarker> COLOURS = List.of(ESC, RSYSLOG_ESC);
 
     private final String text;
 
@@ -34,6 +38,16 @@ public enum EscapeMarker {
 
         /** Two bits per marker. If concurrent updates lose a result, it is computed again. */
         private volatile int states;
+
+        /** Returns whether earlier searches have shown that the events have none of the markers. */
+        @SuppressWarnings("EnumOrdinal")
+        public boolean areKnownAbsent(List<EscapeMarker> markers) {
+            int all = states;
+            for (int i = 0; i < markers.size(); i++)
+                if (((all >>> (2 * markers.get(i).ordinal())) & (KNOWN | PRESENT)) != KNOWN)
+                    return false;
+            return true;
+        }
 
         /** Returns the result of the search, which runs only if the result is not cached. */
         @SuppressWarnings("EnumOrdinal")

@@ -59,8 +59,15 @@ public final class EventSelection {
 
     /** Returns true only if {@link #filter} would clear every row of the chunk. */
     public boolean rulesOut(EventChunk chunk) {
-        return (requiredValue != null && chunk.lacks(requiredValue))
+        return rulesOutInMemory(chunk)
+                || (requiredValue != null && chunk.lacks(requiredValue))
                 || (requiredText != null && chunk.lacks(requiredText));
+    }
+
+    /** Is like {@link #rulesOut}, but takes less than a microsecond and does no I/O. */
+    public boolean rulesOutInMemory(EventChunk chunk) {
+        return (requiredValue != null && chunk.isKnownToLack(requiredValue))
+                || (requiredText != null && chunk.isKnownToLack(requiredText));
     }
 
     /** Returns whether no command can drop a row. */

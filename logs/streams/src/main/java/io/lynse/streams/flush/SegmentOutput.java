@@ -47,9 +47,23 @@ public final class SegmentOutput {
             content.writeTo(writer);
             SegmentDescription description = writer.finish();
             directory.syncFile(name);
-            return new StoredSegment(directory, new StreamManifest.ListedSegment(id, description));
+            var segment =
+                    new StoredSegment(directory, new StreamManifest.ListedSegment(id, description));
+            // A segment with one chunk is soon merged.
+            if (description.chunks() > 1) preload(segment);
+            return segment;
         } finally {
             directory.release(name);
+        }
+    }
+
+    /** Releases the segment if it cannot be read back. */
+    private static void preload(StoredSegment segment) throws IOException {
+        try {
+            segment.file().preload();
+        } catch (IOException | RuntimeException failure) {
+            segment.release();
+            throw failure;
         }
     }
 }

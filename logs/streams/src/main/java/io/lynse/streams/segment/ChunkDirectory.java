@@ -141,6 +141,12 @@ record ChunkDirectory(
                 offset, timesBytes, sequencesBytes, templates, fields, indexOfField, words);
     }
 
+    /** Returns false only if no line and no value has the lower-case character. */
+    boolean mayHave(byte character) {
+        for (ColumnInfo field : fields) if (field.bounds().mayHave(character)) return true;
+        return words.literals().mayHave(character);
+    }
+
     void writeTo(ByteSink out) {
         out.writeVarint(timesBytes);
         out.writeVarint(sequencesBytes);

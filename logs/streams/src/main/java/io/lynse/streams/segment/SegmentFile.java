@@ -22,7 +22,7 @@ import java.util.zip.CRC32;
 
 /**
  * An immutable file with the events of one stream. {@link SegmentFormat} describes its bytes. An
- * instance keeps only the chunk index on the heap, about 170 bytes per chunk. The file must not be
+ * instance keeps only the chunk index on the heap, about 190 bytes per chunk. The file must not be
  * moved or deleted before {@link #close}. Thread-safe.
  */
 public final class SegmentFile implements AutoCloseable {
@@ -98,6 +98,16 @@ public final class SegmentFile implements AutoCloseable {
     }
 
     /**
+     * Caches the directories and id filters of a new segment, so that its first lookup needs no I/O
+     * to skip a chunk.
+     *
+     * @throws CorruptSegmentException if one of them is corrupt
+     */
+    public void preload() throws IOException {
+        readForMaintenance(() -> index().forEach(DirectoryCache::loadIdFilters));
+    }
+
+    /**
      * Reads the whole file, and compares it with the description.
      *
      * @param onBytesRead receives the length of each read, and may block to limit the rate
@@ -152,7 +162,14 @@ public final class SegmentFile implements AutoCloseable {
         long offset = SegmentFormat.HEADER_BYTES;
         long cacheKey = DirectoryCache.newKeys(entries.size());
         for (ChunkEntry entry : entries) {
-            index.add(new SegmentChunk(this, offset, entry, cacheKey++, new EscapeMarker.Cache()));
+            index.add(
+                    new SegmentChunk(
+                            this,
+                            offset,
+                            entry,
+                            cacheKey++,
+                            new EscapeMarker.Cache(),
+                            new IdFilterCache.Slot()));
             offset += entry.bytes();
         }
         return List.copyOf(index);

@@ -161,7 +161,8 @@ public final class SegmentIndex {
                 offsets[chunk],
                 entries.get(chunk),
                 firstCacheKey + chunk,
-                escapes.get(chunk));
+                escapes.get(chunk),
+                IdFilterCache.Slot.disabled());
     }
 
     /** Returns the chunks. Opening one calls the locator. */

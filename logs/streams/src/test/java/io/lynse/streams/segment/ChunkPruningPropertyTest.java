@@ -115,13 +115,23 @@ class ChunkPruningPropertyTest {
         var random = new Random(seed);
         String id = id(random);
         Function<String, LogEvent> place = PLACES.get(Math.floorMod(seed, PLACES.size()));
-        Function<String, LogEvent> others = random.nextBoolean() ? place : PLACES.getFirst();
+        assertNeverRuledOut(id, place, place, random);
+        assertNeverRuledOut(id, place, PLACES.getFirst(), random);
+    }
+
+    private void assertNeverRuledOut(
+            String id,
+            Function<String, LogEvent> place,
+            Function<String, LogEvent> others,
+            Random random)
+            throws IOException {
         List<Numbered> batches =
                 batch(
                         Stream.concat(
                                 Stream.generate(() -> others.apply(id(random))).limit(ROWS),
                                 Stream.of(place.apply(id))));
         try (var segment = write(batches)) {
+            segment.preload();
             List<EventChunk> chunks = List.of(new BatchChunk(batches), segment.chunks().getFirst());
             assertThat(chunks)
                     .allMatch(chunk -> hasMatch(QueryPlanner.plan(id).selection(), chunk));
