@@ -115,6 +115,7 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
             case EVENT_IDS -> Allowance.upTo(heap / 4);
             case CHANGED_KEYS, RESHARDING_COPIES -> Allowance.upTo(heap / 16);
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
+            case FILTER_CODE_CACHE -> Allowance.upTo(heap / 8);
             case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
             case REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);
             case CHUNK_DIRECTORY_CACHE -> Allowance.upTo(heap / 64);

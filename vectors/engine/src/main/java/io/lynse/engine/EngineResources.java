@@ -10,6 +10,7 @@ import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ApproximateIndexes;
+import io.lynse.engine.search.FilterCodeCache;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.warmup.ReadLoad;
@@ -46,6 +47,8 @@ public final class EngineResources implements AutoCloseable {
     final SegmentIndexCache segmentIndexes;
     final SegmentIndexCache codeIndexes;
     final FilterCache filters;
+    final FilterCodeCache filterCodes =
+            new FilterCodeCache(MemoryPlan.ofThisProcess().bytesMax(MemoryUse.FILTER_CODE_CACHE));
     final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
     final GraphBuilds graphBuilds;
     final ReadLoad readLoad;
@@ -99,7 +102,7 @@ public final class EngineResources implements AutoCloseable {
         readLoad = new ReadLoad(searchPool.cores(), graphBuilds::isLoadingGraphs, System::nanoTime);
         kernels = kernels(settings);
         approximateIndexes = new ApproximateIndexes(codeIndexes, kernels, graphBuilds);
-        searcher = new Searcher(searchPool, kernels, quantizedVectors);
+        searcher = new Searcher(searchPool, kernels, quantizedVectors, filterCodes);
         namedVectors =
                 new NamedVectorSearcher(
                         searchPool, searcher, segmentIndexes, quantizedVectors, approximateIndexes);
@@ -125,6 +128,7 @@ public final class EngineResources implements AutoCloseable {
     public void close() {
         searchPool.close();
         quantizedVectors.close();
+        filterCodes.close();
         fieldIndexChecks.close();
         segmentIndexes.close();
         codeIndexChecks.close();

@@ -22,6 +22,7 @@ import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ApproximateIndexes;
+import io.lynse.engine.search.FilterCodeCache;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
@@ -130,7 +131,7 @@ class AttachmentsIT {
             collection.flush();
             addWithEqualNamedVectors(collection, 100, elements);
             collection.setTombstones(next(), Ids.range(950, 100), true);
-            var main = new Searcher(pool, ScanKernels.best(), disabled);
+            var main = new Searcher(pool, ScanKernels.best(), disabled, new FilterCodeCache(0));
             var named =
                     new NamedVectorSearcher(
                             pool,

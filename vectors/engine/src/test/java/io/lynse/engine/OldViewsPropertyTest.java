@@ -18,6 +18,7 @@ import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.search.ApproximateIndexes;
+import io.lynse.engine.search.FilterCodeCache;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
@@ -104,7 +105,8 @@ class OldViewsPropertyTest {
     private final ComputePool pool = new ComputePool("lynse-compute-", 1, 10);
     private final QuantizedVectorCache quantized =
             new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));
-    private final Searcher searcher = new Searcher(pool, ScanKernels.best(), quantized);
+    private final Searcher searcher =
+            new Searcher(pool, ScanKernels.best(), quantized, new FilterCodeCache(0));
     private final SegmentIndexCache segmentIndexes = new SegmentIndexCache(1 << 20);
     private final NamedVectorSearcher namedSearcher =
             new NamedVectorSearcher(

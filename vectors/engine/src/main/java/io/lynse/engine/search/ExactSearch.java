@@ -51,11 +51,17 @@ final class ExactSearch {
     private final ComputePool pool;
     private final ScanKernels kernels;
     private final QuantizedVectorCache quantizedCache;
+    private final FilterCodeCache filterCodes;
 
-    ExactSearch(ComputePool pool, ScanKernels kernels, QuantizedVectorCache quantizedCache) {
+    ExactSearch(
+            ComputePool pool,
+            ScanKernels kernels,
+            QuantizedVectorCache quantizedCache,
+            FilterCodeCache filterCodes) {
         this.pool = pool;
         this.kernels = kernels;
         this.quantizedCache = quantizedCache;
+        this.filterCodes = filterCodes;
     }
 
     /**
@@ -194,14 +200,15 @@ final class ExactSearch {
             SearchedPart part = each.part();
             QueryScan scan = each.scan();
             ComputePool.checkpoint();
+            boolean selective = part.size() < segment.size() / ROWS_PER_GRAPH_CODE;
             boolean suitable =
                     scan.k() <= ViewSearch.SHARED_K_MAX
-                            && (part.size() < segment.size() / ROWS_PER_GRAPH_CODE
-                                    || quantized(part, request.index()) == null);
+                            && (selective || quantized(part, request.index()) == null);
             int[] candidates =
                     suitable
                             ? codes.candidates(
                                     part.batches(),
+                                    selective ? filterCodes.find(part) : null,
                                     scan.query(),
                                     scan.k(),
                                     scan.worstAcceptableScore())

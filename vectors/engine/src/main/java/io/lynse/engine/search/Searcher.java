@@ -41,9 +41,13 @@ public final class Searcher {
     private final ExactSearch exact;
     private final SharedScans sharedScans;
 
-    public Searcher(ComputePool pool, ScanKernels kernels, QuantizedVectorCache quantizedCache) {
+    public Searcher(
+            ComputePool pool,
+            ScanKernels kernels,
+            QuantizedVectorCache quantizedCache,
+            FilterCodeCache filterCodes) {
         this.pool = pool;
-        this.exact = new ExactSearch(pool, kernels, quantizedCache);
+        this.exact = new ExactSearch(pool, kernels, quantizedCache, filterCodes);
         this.sharedScans = new SharedScans(pool, exact);
     }
 

@@ -215,7 +215,7 @@ class SharedScansIT {
 
     @Test
     void aShortSearchIsAbandonedIfItsIndexLeavesALongScan() throws IOException {
-        var exact = new ExactSearch(pool, ScanKernels.best(), quantized);
+        var exact = new ExactSearch(pool, ScanKernels.best(), quantized, new FilterCodeCache(0));
         ViewSearch exactRequest = request(FilteredRows.all(view()), Metric.IP, TEN, 200);
         ApproximateIndex findsNothing = (_, _, _, _, _) -> null;
         var request =
@@ -244,7 +244,12 @@ class SharedScansIT {
             throws IOException {
         ViewSearch request = request(everyNth(view(), 2), metric, TEN, queries);
         try (var idle = new ComputePool("lynse-compute-", 3, 8)) {
-            var exact = new ExactSearch(idle, ScanKernels.best(), quantize ? quantized : disabled);
+            var exact =
+                    new ExactSearch(
+                            idle,
+                            ScanKernels.best(),
+                            quantize ? quantized : disabled,
+                            new FilterCodeCache(0));
 
             assertExact(request, Searcher.hits(request, exact.run(List.of(request)).getFirst()));
         }
@@ -255,7 +260,10 @@ class SharedScansIT {
      */
     private List<CompletableFuture<List<Hits>>> runQueued(
             QuantizedVectorCache cache, List<ViewSearch> requests) {
-        var shared = new SharedScans(pool, new ExactSearch(pool, ScanKernels.best(), cache));
+        var shared =
+                new SharedScans(
+                        pool,
+                        new ExactSearch(pool, ScanKernels.best(), cache, new FilterCodeCache(0)));
         var blocker = new Semaphore(0);
         var results = new ArrayList<CompletableFuture<List<Hits>>>();
         var queuedAfterFirst = new CompletableFuture<Integer>();

@@ -40,11 +40,11 @@ final class CodeKernel {
     static final int CODE_MAX = 7 * RADIX + 7;
 
     /** Wider vectors would need more padding. */
-    private static final VectorSpecies<Short> SHORTS =
+    static final VectorSpecies<Short> SHORTS =
             VectorShape.forBitSize(Math.min(256, VectorShape.preferredShape().vectorBitSize()))
                     .withLanes(short.class);
 
-    private static final int LANES = SHORTS.length();
+    static final int LANES = SHORTS.length();
     private static final ByteOrder ORDER = ByteOrder.nativeOrder();
     private static final int DIGIT_BIAS = 8;
     private static final int CODE_BIAS = DIGIT_BIAS * RADIX + DIGIT_BIAS;
@@ -52,7 +52,7 @@ final class CodeKernel {
     /** A lane is widened after this many products. Any row's codes then fit as a query. */
     private static final int LANE_PRODUCTS = 32;
 
-    private static final int CHUNK_WORDS = LANE_PRODUCTS / 4 * LANES;
+    static final int CHUNK_WORDS = LANE_PRODUCTS / 4 * LANES;
 
     private static final int LANE_BIASES = LANES << 15;
 
@@ -82,6 +82,20 @@ final class CodeKernel {
         nibbleBits = 4;
         weights = new short[4 * words];
         corrections = new short[words];
+    }
+
+    int words() {
+        return words;
+    }
+
+    /** Returns the query's factor for a word that is shifted to the given nibble. */
+    short weight(int word, int nibble) {
+        return weights[nibble * words + word];
+    }
+
+    /** Returns the initial value of the lane sum that includes a word. */
+    short correction(int word) {
+        return corrections[(word & -CHUNK_WORDS) + (word & (LANES - 1))];
     }
 
     static int highDigit(int code) {

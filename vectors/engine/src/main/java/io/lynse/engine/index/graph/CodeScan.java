@@ -4,6 +4,7 @@ import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.engine.index.kernels.ScanPacer;
 import io.lynse.model.index.Metric;
 
+import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.LongHeap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,8 @@ import java.util.Arrays;
  * be on disk. Each step uses a proven bound, so the result is exact:
  *
  * <ol>
- *   <li>The high four bits of the codes exclude most rows.
+ *   <li>The high four bits of the codes exclude most rows. This is several times faster with {@link
+ *       TransposedCodes}.
  *   <li>All bits bound the distance of each remaining row from both sides. The k-th smallest upper
  *       bound so far is the limit by which both steps exclude rows.
  *   <li>The full vectors are read in the order of their lower bounds, until no other row can be
@@ -67,16 +69,28 @@ public final class CodeScan {
      * Returns rows in ascending order that include the best k and their ties, or null if the codes
      * cannot exclude enough rows.
      *
+     * @param transposed a copy of the codes of the selected rows, live or not, or null
      * @param worstScore rows with a worse score may be omitted
      */
     public static int @Nullable [] candidates(
-            GraphVectors vectors, RowBatches selected, float[] query, int k, float worstScore)
+            GraphVectors vectors,
+            RowBatches selected,
+            @Nullable TransposedCodes transposed,
+            float[] query,
+            int k,
+            float worstScore)
             throws IOException {
         if (vectors.codes() == null) return null;
         float limit = vectors.metric().higherIsBetter() ? -worstScore : worstScore;
         var scan = new CodeScan(vectors, vectors.codes(), query, k, limit);
         if (!CodeScorer.isSafe(scan.queryNorm)) return null;
-        int[] rows = scan.rerank(scan.lowestBounds(selected));
+        scan.scorer.fromQuery(query);
+        if (transposed != null && scan.scorer.hasSafeOrigin()) {
+            scan.boundTransposed(transposed, selected.live());
+        } else {
+            scan.boundScattered(selected);
+        }
+        int[] rows = scan.rerank(scan.lowestBounds());
         return rows.length == capacity(k) ? null : rows;
     }
 
@@ -84,9 +98,21 @@ public final class CodeScan {
         return 2 * k + SPARE_ROWS;
     }
 
-    /** Returns the keys of the rows with the lowest bounds, in ascending order. */
-    private long[] lowestBounds(RowBatches selected) {
-        scorer.fromQuery(query);
+    private void boundTransposed(TransposedCodes transposed, @Nullable Bits live) {
+        TransposedScan.Refiner refiner =
+                (rows, highDots, count) -> {
+                    scorer.completeDistances(rows, highDots, count, estimates);
+                    boundEstimates(rows, count);
+                    return scorer.closenessMin(widenedLimit());
+                };
+        new TransposedScan(transposed, live, scorer.closenessFactors(queryNorm), refiner)
+                .run(
+                        scorer.newTransposedKernel(),
+                        scorer.closenessMin(widenedLimit()),
+                        new ScanPacer(query.length));
+    }
+
+    private void boundScattered(RowBatches selected) {
         var batch = new int[RowBatches.CAPACITY];
         var pacer = new ScanPacer(query.length);
         int pendingCount = 0;
@@ -98,6 +124,10 @@ public final class CodeScan {
             pendingCount = 0;
         }
         boundPending(pendingCount);
+    }
+
+    /** Returns the keys of the rows with the lowest bounds, in ascending order. */
+    private long[] lowestBounds() {
         var keys = new long[lowerBounds.size()];
         int count = 0;
         for (int i = 1; i <= keys.length; i++) {
@@ -111,20 +141,26 @@ public final class CodeScan {
     /** Appends the rows that the high digits cannot exclude, and returns the new number. */
     private int addPending(int[] batch, int count, int pendingCount) {
         double relative = 2 * VectorScorer.RELATIVE_ERROR;
+        if (vectors.metric() == Metric.IP) relative *= queryNorm;
+        return scorer.retainWithin(batch, count, widenedLimit(), relative, pending, pendingCount);
+    }
+
+    /** Returns the limit plus the rounding errors that do not depend on the row. */
+    private double widenedLimit() {
+        double relative = 2 * VectorScorer.RELATIVE_ERROR;
         double widened = limit + 2 * relative * Math.abs(limit) + Float.MIN_NORMAL;
-        if (vectors.metric() == Metric.IP) {
-            widened += relative * queryNorm * centerNorm;
-            relative *= queryNorm;
-        } else if (vectors.metric() == Metric.COSINE) {
-            widened += COSINE_ROUNDING;
-        }
-        return scorer.retainWithin(batch, count, widened, relative, pending, pendingCount);
+        if (vectors.metric() == Metric.IP) return widened + relative * queryNorm * centerNorm;
+        return vectors.metric() == Metric.COSINE ? widened + COSINE_ROUNDING : widened;
     }
 
     private void boundPending(int count) {
         scorer.distances(pending, count, estimates);
+        boundEstimates(pending, count);
+    }
+
+    private void boundEstimates(int[] rows, int count) {
         for (int i = 0; i < count; i++) {
-            int row = pending[i];
+            int row = rows[i];
             float lower = lowerBound(row, estimates[i]);
             if (lower > limit) continue;
             lowerBounds.insertWithOverflow(~BeamSearch.key(lower, row));

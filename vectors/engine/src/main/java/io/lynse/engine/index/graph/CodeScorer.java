@@ -163,6 +163,40 @@ final class CodeScorer implements NodeScorer {
         return end;
     }
 
+    /** Returns whether float32 can represent the {@link #closenessFactors} of the query. */
+    boolean hasSafeOrigin() {
+        return isSafe(originRadius);
+    }
+
+    TransposedKernel newTransposedKernel() {
+        return new TransposedKernel(kernel);
+    }
+
+    /** Returns the query's factor for each term of {@link TransposedCodes}. */
+    float[] closenessFactors(double queryNorm) {
+        boolean innerProduct = rows.metric() == Metric.IP;
+        double rounding = TransposedCodes.ROUNDING * (innerProduct ? queryNorm : originRadius);
+        var factors = new float[TransposedKernel.TERMS];
+        factors[TransposedCodes.STEP] = (float) originStep;
+        factors[TransposedCodes.ERROR] = (float) originRadius;
+        factors[TransposedCodes.RADIUS] = (float) (originError + rounding);
+        factors[TransposedCodes.OFFSET] = innerProduct ? (float) queryAlongCenter : -0.5f;
+        return factors;
+    }
+
+    /** Returns the least {@link TransposedCodes closeness} of a row within a distance. */
+    float closenessMin(double limit) {
+        if (rows.metric() == Metric.IP) return Math.nextDown((float) -limit);
+        double radiusMin = Math.max(0, originRadius - originError);
+        return Math.nextDown((float) ((radiusMin * radiusMin - limit / weight) / 2));
+    }
+
+    /** Computes the distances of at most 64 nodes whose high digits are already multiplied. */
+    void completeDistances(int[] nodes, int[] knownHighDots, int count, float[] distances) {
+        System.arraycopy(knownHighDots, 0, highDots, 0, count);
+        refine(nodes, 0, refineAll(count), distances);
+    }
+
     /** Returns whether the float32 distance of a row's full vector is within the bounds. */
     boolean hasSafeNorm(int node) {
         return isSafe(rows.inverseNorm(node));

@@ -28,6 +28,11 @@ public final class RowBatches {
         this.live = live;
     }
 
+    /** Returns the live rows among the selected ones, or null if all rows are live. */
+    public @Nullable Bits live() {
+        return live;
+    }
+
     /** Writes the next rows to the start of the array, and returns their number: 0 at the end. */
     public int next(int[] batch) {
         int words = FixedBitSet.bits2words(rows);

@@ -9,6 +9,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
@@ -51,13 +52,46 @@ class CodeKernelTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {64, 192, 384, 512, 576, 1_536})
+    void transposedProductsAreExactForEveryRowOfABlock(int dimension) {
+        var random = new Random(dimension);
+        int max = CodeKernel.CODE_MAX;
+        var rows = new ArrayList<>(List.of(row(dimension, _ -> max), row(dimension, _ -> -max)));
+        while (rows.size() < TransposedKernel.ROWS) {
+            rows.add(row(dimension, _ -> random.nextInt(-max, max + 1)));
+        }
+        var block = new short[rows.size() * dimension / 4];
+        var planes = new short[dimension / 2];
+        for (int i = 0; i < rows.size(); i++) {
+            CodeKernel.pack(rows.get(i), planes);
+            TransposedKernel.transpose(Arrays.copyOf(planes, dimension / 4), block, i);
+        }
+        var kernel = new CodeKernel(dimension);
+        for (short[] source : rows.subList(0, 3)) {
+            double[] vector = IntStream.range(0, dimension).mapToDouble(i -> source[i]).toArray();
+            var query = new short[dimension];
+            GraphCodes.round(vector, kernel.scaleMax(vector), query);
+            kernel.setQuery(query);
+            var dots = new int[rows.size()];
+            new TransposedKernel(kernel).dots(block, dots);
+            assertThat(dots)
+                    .isEqualTo(rows.stream().mapToInt(row -> highDot(query, row)).toArray());
+        }
+    }
+
+    private static int highDot(short[] query, short[] row) {
+        return IntStream.range(0, row.length)
+                .map(i -> query[i] * CodeKernel.highDigit(row[i]))
+                .sum();
+    }
+
     /** Alternates the row's two planes in one call. */
     private static void assertProducts(
             CodeKernel kernel, short[] query, short[] row, MemorySegment packed) {
-        int high = 0;
+        int high = highDot(query, row);
         int whole = 0;
         for (int i = 0; i < row.length; i++) {
-            high += query[i] * CodeKernel.highDigit(row[i]);
             whole += query[i] * row[i];
         }
         int count = 7;

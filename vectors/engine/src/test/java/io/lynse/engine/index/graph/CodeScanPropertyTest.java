@@ -32,6 +32,9 @@ class CodeScanPropertyTest {
     void neverOmitsOneOfTheBestRowsOrTheirTies(Metric metric) throws IOException {
         List<DoubleSupplier> components =
                 List.of(
+                        random::nextGaussian,
+                        () -> 1e14 * random.nextGaussian(),
+                        () -> 1e-15 * random.nextGaussian(),
                         () -> random.nextInt(5) - 2,
                         () -> 1_000 + random.nextGaussian() / 100,
                         () -> random.nextInt(2) * 1_000 + random.nextGaussian() / 100,
@@ -47,18 +50,24 @@ class CodeScanPropertyTest {
         assertThat(verify(metric, 40, random::nextGaussian)).isLessThan(4 * K);
     }
 
-    /** Selects the even rows, and returns the largest number of candidates of a query. */
+    /**
+     * Scans the even rows with and without transposed codes, and returns the largest number of
+     * candidates of a query.
+     */
     private static int verify(Metric metric, int dimension, DoubleSupplier component)
             throws IOException {
         List<float[]> rows =
                 Stream.generate(() -> vector(dimension, component)).limit(ROWS).toList();
         var values = FloatVectorValues.fromFloats(rows, dimension);
         int sign = metric.higherIsBetter() ? -1 : 1;
-        var selected = new FixedBitSet(ROWS);
-        evenRows().forEach(selected::set);
+        var live = new FixedBitSet(ROWS);
+        evenRows().forEach(live::set);
+        FixedBitSet selected = live.clone();
+        selected.set(ROWS / 4, ROWS / 2);
         int largest = 0;
         try (GraphCodes codes = GraphCodes.of(values, metric, () -> {})) {
-            for (int trial = 0; trial < 4; trial++) {
+            var transposed = new TransposedCodes(codes, selected, _ -> {});
+            for (int trial = 0; trial < 12; trial++) {
                 float[] query = vector(dimension, component);
                 IntToDoubleFunction distance =
                         row -> sign * (float) Distances.of(metric).between(query, rows.get(row));
@@ -68,7 +77,8 @@ class CodeScanPropertyTest {
                 int[] found =
                         CodeScan.candidates(
                                 new GraphVectors(values, metric, codes),
-                                new RowBatches(ROWS, selected, null),
+                                new RowBatches(ROWS, selected, live),
+                                trial < 4 ? null : transposed,
                                 query,
                                 K,
                                 worstScore);
@@ -80,6 +90,7 @@ class CodeScanPropertyTest {
                                 evenRows()
                                         .filter(row -> distance.applyAsDouble(row) <= last)
                                         .toArray());
+                assertThat(IntStream.of(found)).allMatch(live::get).doesNotHaveDuplicates();
                 largest = Math.max(largest, found.length);
             }
         }

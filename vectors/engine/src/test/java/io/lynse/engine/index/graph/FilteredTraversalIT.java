@@ -65,14 +65,18 @@ class FilteredTraversalIT {
                             metric.higherIsBetter()
                                     ? Float.NEGATIVE_INFINITY
                                     : Float.POSITIVE_INFINITY;
-                    int[] scanned =
-                            CodeScan.candidates(
-                                    vectors,
-                                    new RowBatches(ROWS, accepted, null),
-                                    query,
-                                    K,
-                                    worstScore);
-                    if (scanned != null) assertThat(scanned).contains(nearest);
+                    var copy = new TransposedCodes(codes, accepted, _ -> {});
+                    for (boolean transposed : new boolean[] {false, true}) {
+                        int[] scanned =
+                                CodeScan.candidates(
+                                        vectors,
+                                        new RowBatches(ROWS, accepted, null),
+                                        transposed ? copy : null,
+                                        query,
+                                        K,
+                                        worstScore);
+                        if (scanned != null) assertThat(scanned).contains(nearest);
+                    }
                     var limits = new LoadedGraph.Limits(beam, K, 0, Integer.MAX_VALUE);
                     int[] traversed = graph.nearest(query, limits, accepted, NO_ROWS);
                     // If the graph declines a query, the engine scans.

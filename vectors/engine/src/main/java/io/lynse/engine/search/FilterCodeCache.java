@@ -1,0 +1,128 @@
+package io.lynse.engine.search;
+
+import io.lynse.engine.cache.BuildMemory;
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.index.graph.GraphCodes;
+import io.lynse.engine.index.graph.TransposedCodes;
+import io.lynse.engine.index.hnsw.GraphSegments;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.memory.MemoryUse;
+
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Keeps {@link TransposedCodes} for the filters whose matches are scanned often, such as tenants. A
+ * search returns the same rows with and without an entry. Thread-safe.
+ *
+ * <p>The key is the set of matches in a segment, so an entry cannot become stale. The set includes
+ * deleted rows, which each scan skips. {@link SegmentIndexCache} evicts only idle entries for a new
+ * one. If more filters take turns than fit, some therefore keep their entries and the others get
+ * none.
+ */
+public final class FilterCodeCache implements AutoCloseable {
+
+    /** Building an entry takes less time than this many scans without one. */
+    private static final int SCANS_MIN = 16;
+
+    /** A scan of fewer rows is a small part of a search. */
+    private static final int ROWS_MIN = 1_024;
+
+    /** If fewer than one in this many rows match, comparing the key costs too much of the gain. */
+    private static final int SPARSE_DIVISOR = 1_024;
+
+    private static final int COUNTERS_MAX = 4_096;
+
+    /** The key of a queued build is not charged to the budget yet. */
+    private static final int QUEUED_MAX = 8;
+
+    /** Compiled code serves the whole process. */
+    private static final AtomicBoolean WARM_UP_STARTED = new AtomicBoolean();
+
+    private record Matches(FixedBitSet rows, int hash) implements SegmentIndexKey<TransposedCodes> {
+
+        @Override
+        public @Nullable TransposedCodes build(SegmentView segment, BuildMemory memory) {
+            GraphCodes codes = GraphSegments.codes(segment.reader());
+            if (codes == null) return null;
+            var transposed = new TransposedCodes(codes, rows, memory::reserve);
+            if (!WARM_UP_STARTED.getAndSet(true)) transposed.warmUp(() -> memory.reserve(0));
+            return transposed;
+        }
+
+        @Override
+        public long parameterBytes() {
+            return rows.ramBytesUsed();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Matches matches && rows.equals(matches.rows);
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+
+    private final SegmentIndexCache entries;
+
+    /** The scans without an entry, by hash. A collision only builds an entry sooner or later. */
+    private final SequencedMap<Integer, Integer> scans = new LinkedHashMap<>();
+
+    /**
+     * @param bytesMax the heap limit for all entries
+     */
+    public FilterCodeCache(long bytesMax) {
+        entries = new SegmentIndexCache(MemoryUse.FILTER_CODE_CACHE, bytesMax);
+    }
+
+    /**
+     * Returns the codes of the selected rows if they are ready. Otherwise counts the scan, and
+     * requests the codes if the scan is frequent. Does not block.
+     *
+     * @param part a part whose graph is loaded with its codes
+     */
+    @Nullable TransposedCodes find(SearchedPart part) {
+        FixedBitSet selected = part.selected();
+        if (selected == null || !(part.part() instanceof SegmentView segment)) return null;
+        if (part.size() < Math.max(ROWS_MIN, segment.size() / SPARSE_DIVISOR)) return null;
+        int hash = 31 * selected.hashCode() + part.vectorsKey().hashCode();
+        TransposedCodes ready = entries.find(segment, new Matches(selected, hash));
+        if (ready == null && entries.pending() < QUEUED_MAX && countScan(hash)) {
+            entries.buildRequired(segment, new Matches(selected.clone(), hash));
+        }
+        return ready;
+    }
+
+    /** Returns true once for every {@link #SCANS_MIN} scans. */
+    private synchronized boolean countScan(int hash) {
+        Integer earlier = scans.remove(hash);
+        int count = earlier == null ? 1 : earlier + 1;
+        if (count == SCANS_MIN) return true;
+        scans.put(hash, count);
+        if (scans.size() > COUNTERS_MAX) scans.pollFirstEntry();
+        return false;
+    }
+
+    /** Returns the size of all entries and running builds. */
+    public long bytes() {
+        return entries.bytes();
+    }
+
+    /** Returns the number of builds that are queued or running. */
+    public int pending() {
+        return entries.pending();
+    }
+
+    @Override
+    public void close() {
+        entries.close();
+    }
+}
