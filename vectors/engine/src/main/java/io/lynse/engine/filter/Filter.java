@@ -79,7 +79,7 @@ public final class Filter {
     private final Expression condition;
 
     private Filter(Condition text, ExpressionBuilder builder, Expression condition) {
-        cacheKey = text.isLong() ? digestOf(text.text()) : text.text();
+        cacheKey = cacheKeyOf(text);
         paths = builder.paths();
         roots = builder.roots();
         usesRowId = builder.usesRowId();
@@ -180,14 +180,17 @@ public final class Filter {
         return condition;
     }
 
-    /** Returns the text, or a digest of a long text, which would displace other cached filters. */
     String cacheKey() {
         return cacheKey;
     }
 
-    /** The result is not a valid filter, so it differs from every text that is used as a key. */
-    private static String digestOf(String text) {
-        byte[] digest = Checksums.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+    /**
+     * Returns the text, or a digest of a long text, which would displace other cached filters. A
+     * prefix separates the two kinds, even if the text is not a valid filter.
+     */
+    static String cacheKeyOf(Condition condition) {
+        if (!condition.isLong()) return "=" + condition.text();
+        byte[] digest = Checksums.sha256().digest(condition.text().getBytes(StandardCharsets.UTF_8));
         return "#" + HexFormat.of().formatHex(digest);
     }
 

@@ -25,6 +25,7 @@ import org.apache.lucene.search.Scorable;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.BitDocIdSet;
+import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.RoaringDocIdSet;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class FilterCache {
     /** The bit sets of more rows take too long to fill for {@link #mayBeKnown}. */
     private static final int SHORT_VIEW_ROWS = 1 << 23;
 
-    /** If one in this many rows matches, a bit set is cached, because it is copied much faster. */
+    /** If one in this many rows matches, a bit set is cached, because reads can share it. */
     private static final int DENSE_DIVISOR = 64;
 
     private record Policy(boolean caches) implements QueryCachingPolicy {
@@ -167,31 +168,42 @@ public final class FilterCache {
      */
     public @Nullable FilteredRows selectIfKnown(ReadView view, Condition where, Deadline deadline)
             throws IOException {
-        Filter filter = Filter.of(where);
+        // A cached result proves that the condition is valid, so parsing can wait for a miss.
+        Filter filter = view.segments().isEmpty() ? Filter.of(where) : null;
+        String key = Filter.cacheKeyOf(where);
         var selected = new ArrayList<FixedBitSet>();
         for (ViewPart part : view.parts()) {
-            FixedBitSet known =
-                    switch (part) {
-                        case SegmentView segment -> knownInSegment(segment, filter, deadline);
-                        case MemtableView memtable ->
-                                memtable.size() == 0 ? new FixedBitSet(1) : null;
-                    };
+            FixedBitSet known;
+            if (part instanceof SegmentView segment) {
+                known = findCached(segment.reader(), key);
+                if (known == null) {
+                    if (filter == null) filter = Filter.of(where);
+                    var planned = new SegmentFilter(filter, segment, indexes, deadline);
+                    if (planned.isSelective()) known = planned.matchesIfCertain();
+                }
+            } else {
+                known = part.size() == 0 ? new FixedBitSet(1) : null;
+            }
             if (known == null) return null;
             selected.add(known);
         }
         return new FilteredRows(view, List.copyOf(selected));
     }
 
-    private @Nullable FixedBitSet knownInSegment(
-            SegmentView segment, Filter filter, Deadline deadline) throws IOException {
-        var planned = new SegmentFilter(filter, segment, indexes, deadline);
-        if (planned.isSelective()) return planned.matchesIfCertain();
-        var lookup = FieldsWeight.forLookup(filter.cacheKey());
-        ScorerSupplier found =
-                cache.doCache(lookup, Policy.NEVER).scorerSupplier(segment.reader().getContext());
-        if (lookup.wasScorerRequested()) return null;
-        var selected = new FixedBitSet(segment.reader().maxDoc());
-        if (found != null) selected.or(found.get(Long.MAX_VALUE).iterator());
+    private @Nullable FixedBitSet findCached(LeafReader reader, String key) throws IOException {
+        var lookup = FieldsWeight.forLookup(key);
+        ScorerSupplier found = cache.doCache(lookup, Policy.NEVER).scorerSupplier(reader.getContext());
+        return lookup.wasScorerRequested() ? null : toBitSet(found, reader.maxDoc());
+    }
+
+    /** Returns the cached bit set itself if there is one. Readers do not modify their matches. */
+    private static FixedBitSet toBitSet(@Nullable ScorerSupplier found, int rows) throws IOException {
+        if (found == null) return new FixedBitSet(rows);
+        DocIdSetIterator matches = found.get(Long.MAX_VALUE).iterator();
+        FixedBitSet shared = BitSetIterator.getFixedBitSetOrNull(matches);
+        if (shared != null) return shared;
+        var selected = new FixedBitSet(rows);
+        selected.or(matches);
         return selected;
     }
 
@@ -207,15 +219,13 @@ public final class FilterCache {
     private FixedBitSet selectCached(SegmentView segment, Filter filter, SegmentFilter planned)
             throws IOException {
         LeafReader reader = segment.reader();
-        var selected = new FixedBitSet(reader.maxDoc());
         var fields = new FieldsWeight(filter.cacheKey(), planned);
         Weight cached = cache.doCache(fields, Policy.ALWAYS);
         ScorerSupplier found = cached.scorerSupplier(reader.getContext());
         // Lucene bypasses the cache while another thread writes to it. A second attempt usually
         // hits.
         if (fields.wasScorerRequested()) found = cached.scorerSupplier(reader.getContext());
-        if (found != null) selected.or(found.get(Long.MAX_VALUE).iterator());
-        return selected;
+return toBitSet(found, reader.maxDoc());
     }
 
     private FixedBitSet selectInMemtable(MemtableView memtable, Filter filter, Deadline deadline)

@@ -1,14 +1,17 @@
 package io.lynse.engine.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.engine.ScratchRows;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +30,24 @@ class KnownFiltersIT {
     private static final Deadline DEADLINE = Deadline.after(Duration.ofMinutes(10));
 
     @TempDir Path directory;
+
+    @Test
+    void anInvalidFilterIsRefusedWithAndWithoutSegments() throws IOException {
+        try (var indexes = new SegmentIndexCache(64 << 20);
+                var rows = new ScratchRows(directory)) {
+            var filters = new FilterCache(indexes);
+            assertRefusesInvalidFilter(filters, rows);
+            rows.upsert(0, List.of(Fields.of(Map.of("n", 1))), 1);
+            rows.flush();
+            assertRefusesInvalidFilter(filters, rows);
+        }
+    }
+
+    private static void assertRefusesInvalidFilter(FilterCache filters, ScratchRows rows) throws IOException {
+        try (ReadView view = rows.view()) {
+            assertThatThrownBy(() -> filters.selectIfKnown(view, new Condition("n <"), DEADLINE)).isInstanceOf(LynseException.class);
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({
