@@ -190,7 +190,8 @@ public final class Filter {
      */
     static String cacheKeyOf(Condition condition) {
         if (!condition.isLong()) return "=" + condition.text();
-        byte[] digest = Checksums.sha256().digest(condition.text().getBytes(StandardCharsets.UTF_8));
+        byte[] digest =
+                Checksums.sha256().digest(condition.text().getBytes(StandardCharsets.UTF_8));
         return "#" + HexFormat.of().formatHex(digest);
     }
 

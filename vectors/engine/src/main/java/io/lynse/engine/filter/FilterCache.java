@@ -192,12 +192,14 @@ public final class FilterCache {
 
     private @Nullable FixedBitSet findCached(LeafReader reader, String key) throws IOException {
         var lookup = FieldsWeight.forLookup(key);
-        ScorerSupplier found = cache.doCache(lookup, Policy.NEVER).scorerSupplier(reader.getContext());
+        ScorerSupplier found =
+                cache.doCache(lookup, Policy.NEVER).scorerSupplier(reader.getContext());
         return lookup.wasScorerRequested() ? null : toBitSet(found, reader.maxDoc());
     }
 
     /** Returns the cached bit set itself if there is one. Readers do not modify their matches. */
-    private static FixedBitSet toBitSet(@Nullable ScorerSupplier found, int rows) throws IOException {
+    private static FixedBitSet toBitSet(@Nullable ScorerSupplier found, int rows)
+            throws IOException {
         if (found == null) return new FixedBitSet(rows);
         DocIdSetIterator matches = found.get(Long.MAX_VALUE).iterator();
         FixedBitSet shared = BitSetIterator.getFixedBitSetOrNull(matches);
@@ -225,7 +227,7 @@ public final class FilterCache {
         // Lucene bypasses the cache while another thread writes to it. A second attempt usually
         // hits.
         if (fields.wasScorerRequested()) found = cached.scorerSupplier(reader.getContext());
-return toBitSet(found, reader.maxDoc());
+        return toBitSet(found, reader.maxDoc());
     }
 
     private FixedBitSet selectInMemtable(MemtableView memtable, Filter filter, Deadline deadline)

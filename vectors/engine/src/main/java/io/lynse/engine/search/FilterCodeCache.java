@@ -37,6 +37,7 @@ public final class FilterCodeCache implements AutoCloseable {
     private static final int SPARSE_DIVISOR = 1_024;
 
     private static final int COUNTERS_MAX = 4_096;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     /** The key of a queued build is not charged to the budget yet. */
     private static final int QUEUED_MAX = 8;
@@ -93,12 +94,24 @@ public final class FilterCodeCache implements AutoCloseable {
         FixedBitSet selected = part.selected();
         if (selected == null || !(part.part() instanceof SegmentView segment)) return null;
         if (part.size() < Math.max(ROWS_MIN, segment.size() / SPARSE_DIVISOR)) return null;
-        int hash = 31 * selected.hashCode() + part.vectorsKey().hashCode();
-        TransposedCodes ready = entries.find(segment, new Matches(selected, hash));
+        int hash = hash(selected) + part.vectorsKey().hashCode();
+        var key = new Matches(selected, hash);
+        TransposedCodes ready = entries.find(segment, key);
         if (ready == null && entries.pending() < QUEUED_MAX && countScan(hash)) {
-            entries.buildRequired(segment, new Matches(selected.clone(), hash));
+            entries.buildRequired(segment, key);
         }
         return ready;
+    }
+
+    /** Lucene's hash has only 32 values for the sets that differ from one set in a single row. */
+    private static int hash(FixedBitSet rows) {
+        long sum = 0;
+        long factor = GOLDEN_RATIO;
+        for (long word : rows.getBits()) {
+            sum += (word ^ word >>> Integer.SIZE) * factor;
+            factor += GOLDEN_RATIO << 1;
+        }
+        return Long.hashCode(sum);
     }
 
     /** Returns true once for every {@link #SCANS_MIN} scans. */

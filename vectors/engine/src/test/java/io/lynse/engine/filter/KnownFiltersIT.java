@@ -43,9 +43,11 @@ class KnownFiltersIT {
         }
     }
 
-    private static void assertRefusesInvalidFilter(FilterCache filters, ScratchRows rows) throws IOException {
+    private static void assertRefusesInvalidFilter(FilterCache filters, ScratchRows rows)
+            throws IOException {
         try (ReadView view = rows.view()) {
-            assertThatThrownBy(() -> filters.selectIfKnown(view, new Condition("n <"), DEADLINE)).isInstanceOf(LynseException.class);
+            assertThatThrownBy(() -> filters.selectIfKnown(view, new Condition("n <"), DEADLINE))
+                    .isInstanceOf(LynseException.class);
         }
     }
 

@@ -36,14 +36,19 @@ public final class TransposedCodes implements Accountable {
      */
     static final double ROUNDING = 4 * VectorScorer.RELATIVE_ERROR;
 
-    /** The headers of a block's two arrays, and the references to them. */
+    /** The arrays of a page are far below G1's limit for humongous objects. */
+    private static final int PAGE_WORDS = 1 << 18;
+
+    /** A block's share of the array headers and references. */
     private static final int BLOCK_OVERHEAD_BYTES = 48;
 
     private static final int WARM_UP_BLOCKS = 100_000;
     private static final Duration WARM_UP_MAX = Duration.ofSeconds(2);
 
     private final int[] rows;
-    private final short[][] blocks;
+    private final int words;
+    private final int pageBlocks;
+    private final short[][][] pages;
     private final float[][] terms;
     private final long bytes;
 
@@ -55,12 +60,18 @@ public final class TransposedCodes implements Accountable {
     public TransposedCodes(GraphCodes codes, FixedBitSet selected, LongConsumer reserve) {
         int count = selected.cardinality();
         int blockCount = Math.ceilDiv(count, ROWS);
-        var plane = new short[codes.rowBytes() / 4];
-        long rowBytes = (long) plane.length * Short.BYTES + TERMS * Float.BYTES + Integer.BYTES;
+        words = codes.rowBytes() / 4;
+        pageBlocks = Math.max(1, PAGE_WORDS / ROWS / words);
+        var plane = new short[words];
+        long rowBytes = (long) words * Short.BYTES + TERMS * Float.BYTES + Integer.BYTES;
         bytes = blockCount * (ROWS * rowBytes + BLOCK_OVERHEAD_BYTES);
         reserve.accept(bytes);
         rows = new int[count];
-        blocks = new short[blockCount][ROWS * plane.length];
+        pages = new short[Math.ceilDiv(blockCount, pageBlocks)][][];
+        for (int page = 0; page < pages.length; page++) {
+            int blocks = Math.min(pageBlocks, blockCount - page * pageBlocks);
+            pages[page] = TransposedKernel.newPage(blocks, words);
+        }
         terms = new float[blockCount][ROWS * TERMS];
         int row = -1;
         for (int i = 0; i < count; i++) {
@@ -70,7 +81,8 @@ public final class TransposedCodes implements Accountable {
             long offset = (long) row * codes.rowBytes();
             MemorySegment.copy(
                     codes.codes(), ValueLayout.JAVA_SHORT, offset, plane, 0, plane.length);
-            TransposedKernel.transpose(plane, blocks[i / ROWS], i % ROWS);
+            TransposedKernel.transpose(
+                    plane, pages[i / ROWS / pageBlocks], i % (pageBlocks * ROWS));
             setTerms(codes, row, terms[i / ROWS], i % ROWS);
         }
     }
@@ -100,14 +112,14 @@ public final class TransposedCodes implements Accountable {
      * @param checkAborted throws to cancel the work
      */
     public void warmUp(Runnable checkAborted) {
-        var kernel = new TransposedKernel(new CodeKernel(4 * blocks[0].length / ROWS));
+        var kernel = new TransposedKernel(new CodeKernel(4 * words));
         var dots = new int[ROWS];
         var factors = new float[TERMS];
         var sums = new float[ROWS];
         long endNanos = System.nanoTime() + WARM_UP_MAX.toNanos();
         for (int i = 0; i < WARM_UP_BLOCKS && System.nanoTime() - endNanos < 0; i++) {
             checkAborted.run();
-            kernel.dots(blocks[0], dots);
+            multiply(kernel, 0, dots);
             TransposedKernel.combine(dots, terms[0], factors, i % 2, sums);
         }
     }
@@ -126,8 +138,9 @@ public final class TransposedCodes implements Accountable {
         return rows[position];
     }
 
-    short[] block(int index) {
-        return blocks[index];
+    /** Computes the inner products of a kernel's query and the rows of a block. */
+    void multiply(TransposedKernel kernel, int block, int[] dots) {
+        kernel.dots(pages[block / pageBlocks], block % pageBlocks, dots);
     }
 
     float[] terms(int block) {

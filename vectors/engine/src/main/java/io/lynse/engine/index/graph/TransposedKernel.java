@@ -21,12 +21,19 @@ import jdk.incubator.vector.VectorSpecies;
  *
  * <p>A block has one <em>column</em> for each word of a plane. The words that {@link CodeKernel}
  * adds in one lane form a <em>group</em> of consecutive columns, so a group's sum fits in 16 bits.
- * The remarks on C2 in that class apply here too. Not thread-safe.
+ *
+ * <p>A <em>page</em> holds consecutive blocks in four arrays, its <em>stripes</em>, each with a
+ * quarter of every block's rows. The CPU prefetches four streams from memory almost twice as fast
+ * as one.
+ *
+ * <p>The remarks on C2 in {@link CodeKernel} apply here too. Not thread-safe.
  */
 final class TransposedKernel {
 
+    private static final int STRIPES = 4;
+
     /** The number of rows in a block, at most 64. */
-    static final int ROWS = 4 * LANES;
+    static final int ROWS = STRIPES * LANES;
 
     /** The number of floats per row that {@link #combine} reads. */
     static final int TERMS = 4;
@@ -36,13 +43,19 @@ final class TransposedKernel {
     private static final int INT_LANES = LANES / 2;
 
     private final short nibbleBits;
-    private final int columnLength;
+    private final int lanes;
+
+    /**
+     * The constant 1 as a variable, so that each weight keeps its range check. Without the checks,
+     * C2 loads all weights first, runs out of registers, and reloads the count before every shift.
+     */
+    private final int weightStep;
 
     // Each int holds its short twice, because x86 broadcasts an int with a plain load.
     private final int[] weights;
     private final int[] corrections;
 
-    /** For each group, the index in a block at which it ends. */
+    /** For each group, its end in a stripe, relative to the start of the block. */
     private final int[] groupEnds;
 
     private final short[] groupSums;
@@ -50,7 +63,8 @@ final class TransposedKernel {
     /** Copies the current query of a kernel. */
     TransposedKernel(CodeKernel source) {
         nibbleBits = 4;
-        columnLength = ROWS;
+        lanes = LANES;
+        weightStep = 1;
         int words = source.words();
         weights = new int[4 * words];
         corrections = new int[Math.ceilDiv(words, CHUNK_WORDS) * LANES];
@@ -63,16 +77,22 @@ final class TransposedKernel {
             }
             int group = word / CHUNK_WORDS * LANES + word % LANES;
             corrections[group] = twice(source.correction(word));
-            groupEnds[group] = (column + 1) * ROWS;
+            groupEnds[group] = (column + 1) * LANES;
         }
     }
 
-    /** Writes a plane as one row of a block. */
-    static void transpose(short[] plane, short[] block, int row) {
+    static short[][] newPage(int blocks, int words) {
+        return new short[STRIPES][blocks * words * LANES];
+    }
+
+    /** Writes a plane as one row of a page. */
+    static void transpose(short[] plane, short[][] page, int row) {
+        short[] stripe = page[row / LANES % STRIPES];
         // Widening separates the even lanes from the odd ones, which restores the order of rows.
-        int lane = (row & -LANES) + row % INT_LANES * 2 + row / INT_LANES % 2;
+        int lane = row % INT_LANES * 2 + row / INT_LANES % 2;
+        int start = row / ROWS * plane.length * LANES + lane;
         for (int word = 0; word < plane.length; word++) {
-            block[column(word, plane.length) * ROWS + lane] = plane[word];
+            stripe[start + column(word, plane.length) * LANES] = plane[word];
         }
     }
 
@@ -87,8 +107,8 @@ final class TransposedKernel {
     }
 
     /** Computes the inner products of the query and all rows of a block. */
-    void dots(short[] block, int[] dots) {
-        multiply(block);
+    void dots(short[][] page, int block, int[] dots) {
+        multiply(page[0], page[1], page[2], page[3], block * groupEnds[groupEnds.length - 1]);
         addGroups(dots);
     }
 
@@ -96,7 +116,7 @@ final class TransposedKernel {
         for (int row = 0; row < ROWS; row += LANES) {
             var even = IntVector.zero(INTS);
             var odd = even;
-            for (int at = row; at < groupSums.length; at += columnLength) {
+            for (int at = row; at < groupSums.length; at += STRIPES * lanes) {
                 var pairs = ShortVector.fromArray(SHORTS, groupSums, at).reinterpretAsInts();
                 even = even.add(pairs.lanewise(LSHL, 16).lanewise(ASHR, 16));
                 odd = odd.add(pairs.lanewise(ASHR, 16));
@@ -106,53 +126,63 @@ final class TransposedKernel {
         }
     }
 
-    private void multiply(short[] block) {
-        short shiftB = nibbleBits;
-        short shiftC = (short) (2 * nibbleBits);
-        short shiftD = (short) (3 * nibbleBits);
-        int at = 0;
+    private void multiply(
+            short[] firstStripe,
+            short[] secondStripe,
+            short[] thirdStripe,
+            short[] fourthStripe,
+            int start) {
+        short shift = nibbleBits;
+        int at = start;
         int weight = 0;
         for (int group = 0; group < groupEnds.length; group++) {
             var firstSums = IntVector.broadcast(INTS, corrections[group]).reinterpretAsShorts();
             var secondSums = firstSums;
             var thirdSums = firstSums;
             var fourthSums = firstSums;
-            int end = groupEnds[group];
+            int end = start + groupEnds[group];
             do {
+                var first = ShortVector.fromArray(SHORTS, firstStripe, at);
+                var second = ShortVector.fromArray(SHORTS, secondStripe, at);
+                var third = ShortVector.fromArray(SHORTS, thirdStripe, at);
+                var fourth = ShortVector.fromArray(SHORTS, fourthStripe, at);
                 var a = IntVector.broadcast(INTS, weights[weight]).reinterpretAsShorts();
-                var b = IntVector.broadcast(INTS, weights[weight + 1]).reinterpretAsShorts();
-                var c = IntVector.broadcast(INTS, weights[weight + 2]).reinterpretAsShorts();
-                var d = IntVector.broadcast(INTS, weights[weight + 3]).reinterpretAsShorts();
-                var first = ShortVector.fromArray(SHORTS, block, at);
-                firstSums =
-                        first.mul(a)
-                                .add(first.lanewise(LSHR, shiftB).mul(b))
-                                .add(first.lanewise(LSHR, shiftC).mul(c))
-                                .add(first.lanewise(LSHR, shiftD).mul(d))
-                                .add(firstSums);
-                var second = ShortVector.fromArray(SHORTS, block, at + LANES);
-                secondSums =
-                        second.mul(a)
-                                .add(second.lanewise(LSHR, shiftB).mul(b))
-                                .add(second.lanewise(LSHR, shiftC).mul(c))
-                                .add(second.lanewise(LSHR, shiftD).mul(d))
-                                .add(secondSums);
-                var third = ShortVector.fromArray(SHORTS, block, at + 2 * LANES);
-                thirdSums =
-                        third.mul(a)
-                                .add(third.lanewise(LSHR, shiftB).mul(b))
-                                .add(third.lanewise(LSHR, shiftC).mul(c))
-                                .add(third.lanewise(LSHR, shiftD).mul(d))
-                                .add(thirdSums);
-                var fourth = ShortVector.fromArray(SHORTS, block, at + 3 * LANES);
-                fourthSums =
-                        fourth.mul(a)
-                                .add(fourth.lanewise(LSHR, shiftB).mul(b))
-                                .add(fourth.lanewise(LSHR, shiftC).mul(c))
-                                .add(fourth.lanewise(LSHR, shiftD).mul(d))
-                                .add(fourthSums);
-                weight += 4;
-                at += columnLength;
+                firstSums = firstSums.add(first.mul(a));
+                secondSums = secondSums.add(second.mul(a));
+                thirdSums = thirdSums.add(third.mul(a));
+                fourthSums = fourthSums.add(fourth.mul(a));
+                weight += weightStep;
+                var b = IntVector.broadcast(INTS, weights[weight]).reinterpretAsShorts();
+                first = first.lanewise(LSHR, shift);
+                firstSums = firstSums.add(first.mul(b));
+                second = second.lanewise(LSHR, shift);
+                secondSums = secondSums.add(second.mul(b));
+                third = third.lanewise(LSHR, shift);
+                thirdSums = thirdSums.add(third.mul(b));
+                fourth = fourth.lanewise(LSHR, shift);
+                fourthSums = fourthSums.add(fourth.mul(b));
+                weight += weightStep;
+                var c = IntVector.broadcast(INTS, weights[weight]).reinterpretAsShorts();
+                first = first.lanewise(LSHR, shift);
+                firstSums = firstSums.add(first.mul(c));
+                second = second.lanewise(LSHR, shift);
+                secondSums = secondSums.add(second.mul(c));
+                third = third.lanewise(LSHR, shift);
+                thirdSums = thirdSums.add(third.mul(c));
+                fourth = fourth.lanewise(LSHR, shift);
+                fourthSums = fourthSums.add(fourth.mul(c));
+                weight += weightStep;
+                var d = IntVector.broadcast(INTS, weights[weight]).reinterpretAsShorts();
+                first = first.lanewise(LSHR, shift);
+                firstSums = firstSums.add(first.mul(d));
+                second = second.lanewise(LSHR, shift);
+                secondSums = secondSums.add(second.mul(d));
+                third = third.lanewise(LSHR, shift);
+                thirdSums = thirdSums.add(third.mul(d));
+                fourth = fourth.lanewise(LSHR, shift);
+                fourthSums = fourthSums.add(fourth.mul(d));
+                weight++;
+                at += lanes;
             } while (at < end);
             firstSums.intoArray(groupSums, group * ROWS);
             secondSums.intoArray(groupSums, group * ROWS + LANES);

@@ -67,7 +67,7 @@ final class TransposedScan {
         threshold = initialThreshold;
         for (int block = 0; block < Math.ceilDiv(codes.size(), ROWS); block++) {
             pacer.spend(ROWS);
-            kernel.dots(codes.block(block), dots);
+            codes.multiply(kernel, block, dots);
             route(
                     block,
                     TransposedKernel.combine(dots, codes.terms(block), factors, threshold, bounds));

@@ -61,11 +61,11 @@ class CodeKernelTest {
         while (rows.size() < TransposedKernel.ROWS) {
             rows.add(row(dimension, _ -> random.nextInt(-max, max + 1)));
         }
-        var block = new short[rows.size() * dimension / 4];
+        short[][] page = TransposedKernel.newPage(2, dimension / 4);
         var planes = new short[dimension / 2];
         for (int i = 0; i < rows.size(); i++) {
             CodeKernel.pack(rows.get(i), planes);
-            TransposedKernel.transpose(Arrays.copyOf(planes, dimension / 4), block, i);
+            TransposedKernel.transpose(Arrays.copyOf(planes, dimension / 4), page, rows.size() + i);
         }
         var kernel = new CodeKernel(dimension);
         for (short[] source : rows.subList(0, 3)) {
@@ -74,7 +74,7 @@ class CodeKernelTest {
             GraphCodes.round(vector, kernel.scaleMax(vector), query);
             kernel.setQuery(query);
             var dots = new int[rows.size()];
-            new TransposedKernel(kernel).dots(block, dots);
+            new TransposedKernel(kernel).dots(page, 1, dots);
             assertThat(dots)
                     .isEqualTo(rows.stream().mapToInt(row -> highDot(query, row)).toArray());
         }

@@ -8,6 +8,7 @@ import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.FixedBitSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -48,6 +49,11 @@ class CodeScanPropertyTest {
     @EnumSource(names = {"IP", "L2", "COSINE"})
     void excludesMostRowsOfOrdinaryData(Metric metric) throws IOException {
         assertThat(verify(metric, 40, random::nextGaussian)).isLessThan(4 * K);
+    }
+
+    @Test
+    void readsEveryPageOfTheTransposedCodes() throws IOException {
+        assertThat(verify(Metric.L2, 1_600, random::nextFloat)).isLessThan(ROWS / 2);
     }
 
     /**
