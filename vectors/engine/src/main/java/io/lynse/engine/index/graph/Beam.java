@@ -15,6 +15,9 @@ final class Beam {
     /** Keys leave their lowest bit free for this flag. */
     private static final long EXPANDED = 1;
 
+    /** Up to this width, one pass is faster than a binary search and a copy. */
+    private static final int LINEAR_WIDTH_MAX = 128;
+
     private long[] keys = new long[0];
     private int width;
     private int size;
@@ -45,6 +48,20 @@ final class Beam {
 
     /** Adds a node. If the beam was full, removes the farthest node, which may be the new one. */
     void add(long key) {
+        int rank = width <= LINEAR_WIDTH_MAX ? shiftLinearly(key) : shiftAfterSearch(key);
+        keys[rank] = key;
+        size = Math.min(size + 1, width);
+        next = Math.min(next, rank);
+    }
+
+    /** Moves the greater keys up by one, and returns the free rank. */
+    private int shiftLinearly(long key) {
+        int rank = size;
+        for (; rank > 0 && keys[rank - 1] > key; rank--) keys[rank] = keys[rank - 1];
+        return rank;
+    }
+
+    private int shiftAfterSearch(long key) {
         int rank = 0;
         // This binary search has no branch that depends on the keys. Halving them avoids overflow.
         for (int length = size; length > 0; length >>= 1) {
@@ -52,9 +69,7 @@ final class Beam {
             rank += isBelow & ((length + 1) >> 1);
         }
         System.arraycopy(keys, rank, keys, rank + 1, size - rank);
-        keys[rank] = key;
-        size = Math.min(size + 1, width);
-        next = Math.min(next, rank);
+        return rank;
     }
 
     /** Returns the key of the nearest node that is not expanded, or {@link #NO_KEY}. */

@@ -183,12 +183,11 @@ final class CodeKernel {
     /**
      * Computes the inner products of the query and the planes at the first {@code count} offsets.
      * Four planes share each load of the weights and its range check. If fewer than four remain,
-     * the last plane is repeated.
+     * the last plane is repeated. The loop finishes one nibble of all planes before the next,
+     * because that order needs the fewest registers.
      */
     void dots(MemorySegment rows, long[] offsets, int count, int[] dots) {
-        short shiftB = nibbleBits;
-        short shiftC = (short) (2 * nibbleBits);
-        short shiftD = (short) (3 * nibbleBits);
+        short shift = nibbleBits;
         Arrays.fill(dots, 0, count, 0);
         for (int chunk = 0; chunk < words; chunk += CHUNK_WORDS) {
             int end = Math.min(words, chunk + CHUNK_WORDS);
@@ -209,42 +208,46 @@ final class CodeKernel {
                 int word = chunk;
                 do {
                     long at = 2L * word;
-                    var a = ShortVector.fromArray(SHORTS, weights, word);
-                    var b = ShortVector.fromArray(SHORTS, weights, words + word);
-                    var c = ShortVector.fromArray(SHORTS, weights, 2 * words + word);
-                    var d = ShortVector.fromArray(SHORTS, weights, 3 * words + word);
                     var first =
                             ShortVector.fromMemorySegment(SHORTS, rows, firstOffset + at, ORDER);
-                    firstSums =
-                            first.mul(a)
-                                    .add(first.lanewise(LSHR, shiftB).mul(b))
-                                    .add(first.lanewise(LSHR, shiftC).mul(c))
-                                    .add(first.lanewise(LSHR, shiftD).mul(d))
-                                    .add(firstSums);
                     var second =
                             ShortVector.fromMemorySegment(SHORTS, rows, secondOffset + at, ORDER);
-                    secondSums =
-                            second.mul(a)
-                                    .add(second.lanewise(LSHR, shiftB).mul(b))
-                                    .add(second.lanewise(LSHR, shiftC).mul(c))
-                                    .add(second.lanewise(LSHR, shiftD).mul(d))
-                                    .add(secondSums);
                     var third =
                             ShortVector.fromMemorySegment(SHORTS, rows, thirdOffset + at, ORDER);
-                    thirdSums =
-                            third.mul(a)
-                                    .add(third.lanewise(LSHR, shiftB).mul(b))
-                                    .add(third.lanewise(LSHR, shiftC).mul(c))
-                                    .add(third.lanewise(LSHR, shiftD).mul(d))
-                                    .add(thirdSums);
                     var fourth =
                             ShortVector.fromMemorySegment(SHORTS, rows, fourthOffset + at, ORDER);
-                    fourthSums =
-                            fourth.mul(a)
-                                    .add(fourth.lanewise(LSHR, shiftB).mul(b))
-                                    .add(fourth.lanewise(LSHR, shiftC).mul(c))
-                                    .add(fourth.lanewise(LSHR, shiftD).mul(d))
-                                    .add(fourthSums);
+                    var a = ShortVector.fromArray(SHORTS, weights, word);
+                    firstSums = firstSums.add(first.mul(a));
+                    secondSums = secondSums.add(second.mul(a));
+                    thirdSums = thirdSums.add(third.mul(a));
+                    fourthSums = fourthSums.add(fourth.mul(a));
+                    var b = ShortVector.fromArray(SHORTS, weights, words + word);
+                    first = first.lanewise(LSHR, shift);
+                    firstSums = firstSums.add(first.mul(b));
+                    second = second.lanewise(LSHR, shift);
+                    secondSums = secondSums.add(second.mul(b));
+                    third = third.lanewise(LSHR, shift);
+                    thirdSums = thirdSums.add(third.mul(b));
+                    fourth = fourth.lanewise(LSHR, shift);
+                    fourthSums = fourthSums.add(fourth.mul(b));
+                    var c = ShortVector.fromArray(SHORTS, weights, 2 * words + word);
+                    first = first.lanewise(LSHR, shift);
+                    firstSums = firstSums.add(first.mul(c));
+                    second = second.lanewise(LSHR, shift);
+                    secondSums = secondSums.add(second.mul(c));
+                    third = third.lanewise(LSHR, shift);
+                    thirdSums = thirdSums.add(third.mul(c));
+                    fourth = fourth.lanewise(LSHR, shift);
+                    fourthSums = fourthSums.add(fourth.mul(c));
+                    var d = ShortVector.fromArray(SHORTS, weights, 3 * words + word);
+                    first = first.lanewise(LSHR, shift);
+                    firstSums = firstSums.add(first.mul(d));
+                    second = second.lanewise(LSHR, shift);
+                    secondSums = secondSums.add(second.mul(d));
+                    third = third.lanewise(LSHR, shift);
+                    thirdSums = thirdSums.add(third.mul(d));
+                    fourth = fourth.lanewise(LSHR, shift);
+                    fourthSums = fourthSums.add(fourth.mul(d));
                     word += lanes;
                 } while (word < end);
                 // Each half of a total is the sum of half of the lanes.

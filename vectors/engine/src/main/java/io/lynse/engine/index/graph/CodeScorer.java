@@ -38,6 +38,7 @@ final class CodeScorer implements NodeScorer {
     private final float[] oneDistance = new float[1];
 
     private boolean coarse;
+    private boolean cached;
     private boolean isFromNode;
 
     /** The factor from the kernel's query to the centered vector that it approximates. */
@@ -70,6 +71,11 @@ final class CodeScorer implements NodeScorer {
     @Override
     public void setCoarse(boolean coarse) {
         this.coarse = coarse;
+    }
+
+    @Override
+    public void setCached(boolean cached) {
+        this.cached = cached;
     }
 
     @Override
@@ -221,7 +227,12 @@ final class CodeScorer implements NodeScorer {
 
     /** The kinds of distance have their own methods, so that the JIT compiles each only once. */
     private void scoreBatch(int[] nodes, int from, int count, float[] distances) {
-        multiplyPlanes(nodes, from, count, 0, highDots);
+        if (cached) {
+            for (int i = 0; i < count; i++) offsets[i] = (long) nodes[from + i] * rowBytes;
+            kernel.dots(codes, offsets, count, highDots);
+        } else {
+            multiplyPlanes(nodes, from, count, 0, highDots);
+        }
         int refinedCount = coarse ? scoreCoarse(nodes, from, count, distances) : refineAll(count);
         if (refinedCount > 0) refine(nodes, from, refinedCount, distances);
     }
@@ -290,15 +301,21 @@ final class CodeScorer implements NodeScorer {
         return originStep * rows.coarseStep(node) * highDot + originRadius * rows.coarseError(node);
     }
 
-    /** Converts the inner product of the centered origin and a centered row. */
+    /**
+     * Converts the inner product of the centered origin and a centered row. It must stay within
+     * {@code FreqInlineSize}, because it runs for every row.
+     */
     private float toDistance(int node, double dot) {
-        boolean innerProduct = rows.metric() == Metric.IP;
-        if (innerProduct && !isFromNode) {
-            return NodeScorer.rounded(-dot - queryAlongCenter * rows.alongCenter(node));
-        }
+        return NodeScorer.rounded(
+                rows.metric() == Metric.IP && !isFromNode
+                        ? -dot - queryAlongCenter * rows.alongCenter(node)
+                        : weightedSquare(node, dot));
+    }
+
+    private double weightedSquare(int node, double dot) {
         double radius = rows.radius(node);
         double distance = weight * (originRadius * originRadius + radius * radius - 2 * dot);
-        return NodeScorer.rounded(innerProduct ? distance * rows.inverseNorm(node) : distance);
+        return rows.metric() == Metric.IP ? distance * rows.inverseNorm(node) : distance;
     }
 
     private double innerProductError(int node) {

@@ -229,7 +229,9 @@ final class NodeLinker {
         }
         if (compared == 0) return;
         scorer.fromNode(BeamSearch.node(candidates[chosenRank]));
+        scorer.setCached(true);
         scorer.distances(comparedNodes, compared, comparedDistances);
+        scorer.setCached(false);
         for (int i = 0; i < compared; i++) {
             int rank = comparedRanks[i];
             clearances[rank] = Math.min(clearances[rank], comparedDistances[i]);

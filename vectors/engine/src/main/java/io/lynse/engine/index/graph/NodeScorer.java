@@ -18,6 +18,9 @@ sealed interface NodeScorer permits CodeScorer, VectorScorer {
     /** Sets whether distances may be {@link CodeScorer coarse}. Initially they may not. */
     default void setCoarse(boolean coarse) {}
 
+    /** Sets whether the next nodes were scored recently, and so need no prefetching. */
+    default void setCached(boolean cached) {}
+
     /** Sets the origin to a query. The array must not change while it is the origin. */
     void fromQuery(float[] query);
 

@@ -15,7 +15,7 @@ class BeamPropertyTest {
     private static final float[] TIES = {Float.NEGATIVE_INFINITY, 0, Float.POSITIVE_INFINITY};
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 7, 64})
+    @ValueSource(ints = {1, 2, 7, 64, 200})
     void keepsAndExpandsTheSameNodesAsSortedSets(int width) {
         var random = new Random(width);
         var beam = new Beam();
