@@ -79,7 +79,7 @@ class CoordinatorStreams {
         return new ClusterSavedObjects(authority, groups, gate);
     }
 
-    /** A cluster that has no logs, saved objects or destinations is not polled for rules. */
+    /** Below the format level of saved objects, only logs or a destination start the polling. */
     @Bean
     AlertLoop.RoleSource alertRole(
             LeaseElector lease,

@@ -96,7 +96,7 @@ final class BeamCalibration {
      * Returns the least factor for a graph of this size. Real queries are often farther from the
      * rows than the samples are, and then lose recall in a large graph although the samples do not.
      */
-    private static double sizeFactor(int rows) {
+    static double sizeFactor(int rows) {
         return Math.max(1, Math.sqrt((double) rows / SMALL_GRAPH_ROWS));
     }
 

@@ -23,7 +23,7 @@ import java.lang.foreign.ValueLayout;
  */
 public record CalibratedCodes(GraphCodes codes, double beamFactor) {
 
-    /** The version of the encoding. Codes of any other version must be computed again. */
+    /** The version of the encoding and of the calibration. */
     public static final int VERSION = GraphCodes.LAYOUT;
 
     private static final int BUFFER_BYTES = 256 << 10;
@@ -49,6 +49,11 @@ public record CalibratedCodes(GraphCodes codes, double beamFactor) {
             arena.close();
             throw failure;
         }
+    }
+
+    /** Returns whether the beam is wider than the number of rows alone requires. */
+    public boolean isWidened(int rows) {
+        return beamFactor > BeamCalibration.sizeFactor(rows);
     }
 
     public void writeTo(DataOutput out) throws IOException {

@@ -29,7 +29,7 @@ import java.util.Arrays;
 /**
  * The stored codes and beam factor of one graph segment, which spare a restart two passes over the
  * rows. The file is only a cache: it is not fsynced, and it is computed again if it is missing,
- * corrupt, of another version or of another segment.
+ * corrupt, of an unsupported version or of another segment.
  *
  * <pre>
  * SEGMENT.codes  Lucene's index header: "LynseGraphCodes", version, segment id, byte order
@@ -65,14 +65,18 @@ record GraphCodeFile(
         CalibratedCodes read = null;
         try (ChecksumIndexInput in = SinglePassInput.open(directory, name())) {
             // Parsing the header would allocate memory according to an unverified length.
-            byte[] expected = header();
+            byte[] expected = header(VERSION);
             var actual = new byte[expected.length];
             in.readBytes(actual, 0, actual.length);
-            if (!Arrays.equals(actual, expected))
+            boolean isVersion1 = Arrays.equals(actual, header(1));
+            if (!isVersion1 && !Arrays.equals(actual, expected))
                 throw new CorruptIndexException(
                         "the header is not of this version and segment", in);
             read = CalibratedCodes.readFrom(in, segment.maxDoc(), dimension, metric);
             CodecUtil.checkFooter(in);
+            // Version 1 has the same codes, but near copies could widen its beam without need.
+            if (isVersion1 && read.isWidened(segment.maxDoc()))
+                throw new IOException("the beam factor is from an earlier calibration");
             return read;
         } catch (NoSuchFileException | AlreadyClosedException absent) {
             return null;
@@ -93,7 +97,7 @@ record GraphCodeFile(
             if (!directory.hasSpaceFor(GraphCodes.bytes(segment.maxDoc(), dimension)))
                 throw new IOException("the disk is low on space");
             try (IndexOutput out = directory.createOutput(name(), IOContext.DEFAULT)) {
-                byte[] header = header();
+                byte[] header = header(VERSION);
                 out.writeBytes(header, header.length);
                 codes.writeTo(out);
                 CodecUtil.writeFooter(out);
@@ -112,9 +116,9 @@ record GraphCodeFile(
         }
     }
 
-    private byte[] header() throws IOException {
+    private byte[] header(int version) throws IOException {
         var header = new ByteBuffersDataOutput();
-        CodecUtil.writeIndexHeader(header, CODEC, VERSION, segment.getId(), BYTE_ORDER);
+        CodecUtil.writeIndexHeader(header, CODEC, version, segment.getId(), BYTE_ORDER);
         return header.toArrayCopy();
     }
 

@@ -11,6 +11,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
 import io.lynse.storage.disk.Watermarks;
 
+import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
@@ -41,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -53,6 +56,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32;
 
 /**
  * Compares graphs with those from Lucene's own writer, which links every row. Data from released
@@ -222,6 +226,37 @@ class GraphFilesIT {
                 assertThat(file).hasBinaryContent(intact);
             }
         }
+    }
+
+    @Test
+    void codesOfVersion1AreReusedUnlessTheirBeamWasWidened(@TempDir Path path) throws IOException {
+        try (Directory stored = onDisk(path, rows(), 0)) {
+            Path file = path.resolve("_0.codes");
+            loadAndSearch(stored, vector());
+            byte[] current = Files.readAllBytes(file);
+
+            Files.write(file, asVersion1(current, 1));
+            loadAndSearch(stored, vector());
+            assertThat(file).hasBinaryContent(asVersion1(current, 1));
+
+            Files.write(file, asVersion1(current, Double.POSITIVE_INFINITY));
+            loadAndSearch(stored, vector());
+            assertThat(file).hasBinaryContent(current);
+        }
+    }
+
+    private static byte[] asVersion1(byte[] codes, double beamFactor) {
+        String codec = "LynseGraphCodes";
+        ByteBuffer bytes = ByteBuffer.wrap(codes.clone());
+        bytes.putInt(CodecUtil.headerLength(codec) - Integer.BYTES, 1);
+        bytes.duplicate()
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putDouble(
+                        CodecUtil.indexHeaderLength(codec, ByteOrder.nativeOrder().toString()),
+                        beamFactor);
+        var checksum = new CRC32();
+        checksum.update(bytes.array(), 0, codes.length - Long.BYTES);
+        return bytes.putLong(codes.length - Long.BYTES, checksum.getValue()).array();
     }
 
     @Test
