@@ -55,6 +55,10 @@ public final class GroupTable {
     private final TableMemory memory;
     private final Map<@Nullable Object, GroupState> groups = new HashMap<>();
     private GroupsById groupsById;
+
+    /** Consecutive rows often have the same keys. */
+    private @Nullable GroupState lastGroup;
+
     private long addedRows;
     private long combinations;
 
@@ -95,7 +99,9 @@ public final class GroupTable {
         for (int i = 0; i < keyValues.size(); i++)
             hasMultivalues |= keyValues.get(i) instanceof List;
         if (!hasMultivalues) {
-            action.accept(group(keyValues));
+            if (lastGroup == null || !lastGroup.keyValues.equals(keyValues))
+                lastGroup = group(keyValues);
+            action.accept(lastGroup);
             return;
         }
         // The indexes count up like the digits of a number.
@@ -189,6 +195,7 @@ public final class GroupTable {
 
     private byte[] drainTo(ValueOutput out, Consumer<GroupState> beforeWrite) {
         groupsById = new GroupsById(memory);
+        lastGroup = null;
         out.writeLong(groups.size());
         long written = 0;
         for (Iterator<GroupState> each = groups.values().iterator();
@@ -286,6 +293,7 @@ public final class GroupTable {
         }
         Set<Object> kept = limit.choose(scores);
         sorted.removeIf(group -> kept.contains(Values.groupKey(group.keyValues.getLast())));
+        lastGroup = null;
         for (GroupState group : sorted) groups.remove(hashKey(group.keyValues));
         var out = new ValueOutput();
         while (!sorted.isEmpty()) {

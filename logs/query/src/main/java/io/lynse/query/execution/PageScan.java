@@ -141,23 +141,33 @@ final class PageScan {
         selection.filter(source.stream(), reader, rows);
         if (rows.isEmpty()) return;
         boolean readsRows = collects || selection.needsTransforms(List.of());
-        matches.addAndGet(readsRows ? collect(source, reader, rows) : rows.cardinality());
+        matches.addAndGet(readsRows ? collect(source, reader, rows, counts) : rows.cardinality());
     }
 
-    /** Offers the rows to the page, and returns the number that no command dropped. */
-    private int collect(StreamChunk source, ChunkReader reader, BitSet rows) {
+    /**
+     * Offers the rows to the page, and returns the number that no command dropped. Events mostly
+     * arrive in time order, so following the direction of the page tightens its bound early.
+     *
+     * @param counts if false, the rows beyond the bound are neither transformed nor counted
+     */
+    private int collect(StreamChunk source, ChunkReader reader, BitSet rows, boolean counts) {
         var row = new Row();
         var batch = new ArrayList<PageCandidates.Candidate>();
         int visited = 0;
         int kept = 0;
-        for (int at = rows.nextSetBit(0); at >= 0; at = rows.nextSetBit(at + 1)) {
+        for (int at = next(rows, direction < 0 ? rows.length() : -1);
+                at >= 0;
+                at = next(rows, at)) {
             budget.checkDeadline(visited++);
+            long rank = rank(reader, at);
+            RowPosition bound = candidates.bound();
+            boolean isBeyond =
+                    size.rowsMax() == 0 || (bound != null && precedes(bound.rank(), rank));
+            if (isBeyond && !counts) continue;
             row.reset(source.stream(), reader, at);
             if (transformsRows && !selection.transform(row)) continue;
             kept++;
-            long rank = rank(reader, at);
-            RowPosition bound = candidates.bound();
-            if (size.rowsMax() == 0 || (bound != null && precedes(bound.rank(), rank))) continue;
+            if (isBeyond) continue;
             var position = new RowPosition(order.keysOf(row), rank, reader.sequence(at));
             if (after != null && order.compare(position, after) <= 0) continue;
             if (bound != null && order.compare(position, bound) > 0) continue;
@@ -172,6 +182,10 @@ final class PageScan {
         }
         if (!batch.isEmpty()) candidates.addAll(batch);
         return kept;
+    }
+
+    private int next(BitSet rows, int row) {
+        return direction < 0 ? rows.previousSetBit(row - 1) : rows.nextSetBit(row + 1);
     }
 
     /** Returns whether every row with the first rank comes before every row with the second. */

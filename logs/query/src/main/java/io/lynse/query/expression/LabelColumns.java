@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.source.ChunkCache;
 import io.lynse.query.source.ChunkReader;
 
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,20 @@ import java.util.stream.Stream;
  * else the OTLP resource attribute with that spelling. Not thread-safe.
  */
 public final class LabelColumns {
+    /** The fields whose names are not valid label names, sorted within each spelling. */
+    private record RespelledFields(Map<String, Set<String>> bySpelling)
+            implements ChunkCache.Entry {
+        @Override
+        public long heapBytes() {
+            long bytes = 0;
+            for (Set<String> fields : bySpelling.values())
+                bytes += 3 * ChunkCache.heapBytes(fields);
+            return bytes;
+        }
+    }
+
     private final ChunkReader reader;
-    private @Nullable Map<String, Set<String>> fieldsBySpelling;
+    private @Nullable RespelledFields respelled;
 
     public LabelColumns(ChunkReader reader) {
         this.reader = reader;
@@ -52,8 +65,8 @@ public final class LabelColumns {
     /** Returns the names of the columns that can supply a label, best first. */
     public List<String> fields(String label) {
         if (label.indexOf('_') < 0) return List.of(Row.resolveAlias(label));
-        var fields = new ArrayList<>(fieldsBySpelling().getOrDefault(label, Set.of()));
-        if (fields.remove(label)) fields.addFirst(label);
+        var fields = new ArrayList<>(respelledAs(label));
+        if (isStored(label) && isLabelName(label)) fields.addFirst(label);
         fields.addAll(members("resource", label));
         return fields;
     }
@@ -67,27 +80,34 @@ public final class LabelColumns {
     }
 
     private List<String> members(String parent, String label) {
-        return fieldsBySpelling().getOrDefault(parent + "_" + label, Set.of()).stream()
-                .filter(field -> field.startsWith(parent + "."))
-                .toList();
+        var members = new ArrayList<>(respelledAs(parent + "_" + label));
+        members.removeIf(field -> !field.startsWith(parent + "."));
+        return members;
     }
 
     /** Is like {@link #fields}, but omits a name that the chunk does not store. */
     public List<String> storedFields(String label) {
-        return fields(label).stream().filter(this::isStored).toList();
+        var fields = new ArrayList<>(fields(label));
+        fields.removeIf(field -> !isStored(field));
+        return fields;
     }
 
     public boolean isStored(String field) {
         return reader.fieldNames().contains(field);
     }
 
-    private Map<String, Set<String>> fieldsBySpelling() {
-        if (fieldsBySpelling == null) {
-            var found = new HashMap<String, Set<String>>();
-            for (String field : reader.fieldNames())
+    private Set<String> respelledAs(String label) {
+        if (respelled == null)
+            respelled = ChunkCache.get(RespelledFields.class, reader.key(), this::findRespelled);
+        return respelled.bySpelling.getOrDefault(label, Set.of());
+    }
+
+    private RespelledFields findRespelled() {
+        var found = new HashMap<String, Set<String>>();
+        for (String field : reader.fieldNames()) {
+            if (!isLabelName(field))
                 found.computeIfAbsent(spelling(field), _ -> new TreeSet<>()).add(field);
-            fieldsBySpelling = found;
         }
-        return fieldsBySpelling;
+        return new RespelledFields(found);
     }
 }

@@ -24,6 +24,20 @@ import java.util.Set;
  * from the line without its sequences. A chunk that has no sequence is read directly.
  */
 public final class AnsiFreeChunkReader implements ChunkReader {
+    private record ColouredRows(BitSet rows) implements ChunkCache.Entry {
+        @Override
+        public long heapBytes() {
+            return rows.size() / Byte.SIZE;
+        }
+    }
+
+    private record ExtractedNames(Set<String> names) implements ChunkCache.Entry {
+        @Override
+        public long heapBytes() {
+            return ChunkCache.heapBytes(names);
+        }
+    }
+
     private final ChunkReader stored;
     private final int size;
     private final Map<String, @Nullable FieldColumn> columns = new HashMap<>();
@@ -40,17 +54,24 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     /** Returns the rows whose line or attributes may have a sequence. */
     private BitSet colouredRows() {
         if (colouredRows == null) {
-            var found = new BitSet();
-            for (EscapeMarker marker : List.of(EscapeMarker.ESC, EscapeMarker.RSYSLOG_ESC)) {
-                if (!stored.has(marker)) continue;
-                var rows = new BitSet();
-                rows.set(0, size);
-                stored.retainContaining(marker.text(), rows);
-                found.or(rows);
-            }
-            colouredRows = found;
+            colouredRows =
+                    stored.has(EscapeMarker.ESC) || stored.has(EscapeMarker.RSYSLOG_ESC)
+                            ? ChunkCache.get(ColouredRows.class, key(), this::findColouredRows).rows
+                            : new BitSet();
         }
         return colouredRows;
+    }
+
+    private ColouredRows findColouredRows() {
+        var found = new BitSet();
+        for (EscapeMarker marker : List.of(EscapeMarker.ESC, EscapeMarker.RSYSLOG_ESC)) {
+            if (!stored.has(marker)) continue;
+            var rows = new BitSet();
+            rows.set(0, size);
+            stored.retainContaining(marker.text(), rows);
+            found.or(rows);
+        }
+        return new ColouredRows(found);
     }
 
     /** Returns whether this reader presents the stored values of the field unchanged. */
@@ -87,24 +108,30 @@ public final class AnsiFreeChunkReader implements ChunkReader {
 
     /** Returns the names of the fields that the coloured lines have without their sequences. */
     private Set<String> extractedNames() {
-        if (extractedNames == null) {
-            var names = new HashSet<String>();
-            var event = new LogEvent();
-            BitSet rows = colouredRows();
-            for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
-                extractAgain(row, event);
-                for (int i = 0; i < event.fieldCount(); i++) names.add(event.field(i).name());
-            }
-            extractedNames = names;
-        }
+        if (extractedNames == null)
+            extractedNames = ChunkCache.get(ExtractedNames.class, key(), this::extractNames).names;
         return extractedNames;
     }
 
+    private ExtractedNames extractNames() {
+        var names = new HashSet<String>();
+        var event = new LogEvent();
+        BitSet rows = colouredRows();
+        for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
+            extractAgain(row, event);
+            for (int i = 0; i < event.fieldCount(); i++) names.add(event.field(i).name());
+        }
+        return new ExtractedNames(names);
+    }
+
     private boolean hasColouredValue(@Nullable FieldColumn column) {
-        return column != null
-                && colouredRows().stream()
-                        .mapToObj(row -> column.value(column.code(row)))
-                        .anyMatch(value -> value != null && isColoured(value));
+        if (column == null) return false;
+        BitSet rows = colouredRows();
+        for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
+            Object value = column.value(column.code(row));
+            if (value != null && isColoured(value)) return true;
+        }
+        return false;
     }
 
     @Override
@@ -139,6 +166,11 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     }
 
     @Override
+    public int valueCount(String field) {
+        return stored.valueCount(field);
+    }
+
+    @Override
     public boolean mayHaveValue(String field, String asciiText) {
         return !isStoredCorrectly(field) || stored.mayHaveValue(field, asciiText);
     }
@@ -149,6 +181,11 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     }
 
     @Override
+    public ChunkKey key() {
+        return stored.key();
+    }
+
+    @Override
     public long[] timesNanos() {
         return stored.timesNanos();
     }
@@ -156,6 +193,11 @@ public final class AnsiFreeChunkReader implements ChunkReader {
     @Override
     public long sequence(int row) {
         return stored.sequence(row);
+    }
+
+    @Override
+    public @Nullable LineTemplate template(int row) {
+        return stored.template(row);
     }
 
     @Override

@@ -53,6 +53,11 @@ final class BatchChunkReader implements ChunkReader {
     }
 
     @Override
+    public ChunkKey key() {
+        return new ChunkKey(batches.getFirst().escapes(), batches.getLast().escapes(), size);
+    }
+
+    @Override
     public long[] timesNanos() {
         if (times == null) {
             times = new long[size];

@@ -18,6 +18,9 @@ import java.util.Set;
  * corrupt. Not thread-safe.
  */
 public interface ChunkReader extends AutoCloseable {
+    /** Returns the identity of the events, without reading them. */
+    ChunkKey key();
+
     /** Returns the time of each row. The caller must not modify the array. */
     long[] timesNanos();
 
@@ -25,8 +28,21 @@ public interface ChunkReader extends AutoCloseable {
 
     String raw(int row);
 
+    /** Returns the template of a row's line, or null if the chunk stores whole lines. */
+    default @Nullable LineTemplate template(int row) {
+        return null;
+    }
+
     /** Returns the values of a stored field, or null if no row has it. */
     @Nullable FieldColumn column(String field);
+
+    /**
+     * Returns the number of stored values of a field if that needs no read of the column, or else
+     * 0.
+     */
+    default int valueCount(String field) {
+        return 0;
+    }
 
     /** Returns all stored fields of one row, in a new map. */
     Map<String, Object> fields(int row);

@@ -38,6 +38,11 @@ public final class ChunkFilter {
 
     private static final int CHUNK_PASS_STEPS = 16 << 10;
 
+    /**
+     * A search can read every column. Restoring this many lines costs about as much as one column.
+     */
+    private static final int RESTORED_LINES_PER_COLUMN = 4;
+
     /** Clears the rows of a chunk that fail a condition. */
     public interface Step {
         void retain(String stream, ChunkReader reader, BitSet rows);
@@ -128,24 +133,37 @@ public final class ChunkFilter {
     }
 
     /**
-     * Returns a filter on the line as it is stored, with its escapes.
+     * Returns a filter that keeps at least the rows whose stored line, with its escapes, contains
+     * one of the needles in some case.
      *
-     * @param needles ASCII texts in lower case. A line that passes contains one of them in some
-     *     case.
+     * @param needles ASCII texts in lower case
      */
-    public static ChunkFilter ofStoredLine(List<String> needles, Predicate<String> test) {
-        Step exact = byRow(row -> row.get(LogEvent.RAW) instanceof String line && test.test(line));
-        if (needles.contains("")) return new ChunkFilter(exact);
+    public static ChunkFilter ofNeedles(List<String> needles) {
+        if (needles.contains("")) return new ChunkFilter(KEEP_ALL);
         var searches = new ArrayList<Step>();
         for (String needle : needles)
             searches.add((_, reader, rows) -> reader.retainContaining(needle, rows));
+        Step anyNeedle = needles.size() == 1 ? searches.getFirst() : any(searches);
         Step search =
-                needles.size() == 1
-                        ? new Containing(
-                                new RequiredText(needles.getFirst().getBytes(US_ASCII), List.of()),
-                                searches.getFirst())
-                        : any(searches);
-        return new ChunkFilter(new All(List.of(search, exact)));
+                (stream, reader, rows) -> {
+                    if (rows.cardinality() > RESTORED_LINES_PER_COLUMN * reader.fieldNames().size())
+                        anyNeedle.retain(stream, reader, rows);
+                };
+        if (needles.size() == 1)
+            search =
+                    new Containing(
+                            new RequiredText(needles.getFirst().getBytes(US_ASCII), List.of()),
+                            search);
+        return new ChunkFilter(search);
+    }
+
+    public static ChunkFilter ofRows(Predicate<Row> test) {
+        return new ChunkFilter(byRow(test));
+    }
+
+    /** Returns a filter that applies the other filter to the rows that this filter keeps. */
+    public ChunkFilter and(ChunkFilter other) {
+        return new ChunkFilter(new All(List.of(root, other.root)));
     }
 
     /** Returns a filter that keeps the rows that either filter keeps. */

@@ -28,7 +28,7 @@ final class DirectoryCache {
 
     private static final long BYTES_MAX =
             MemoryPlan.ofThisProcess().bytesMax(MemoryUse.CHUNK_DIRECTORY_CACHE);
-    private static final long ENTRY_BYTES_MAX = 64 << 10;
+    private static final long ENTRY_BYTES_MAX = Math.max(64 << 10, BYTES_MAX / 64);
 
     /** The approximate heap size of the description of one column, without its name. */
     private static final int COLUMN_BYTES = 256;

@@ -1,10 +1,12 @@
 package io.lynse.streams.segment;
 
 import io.lynse.query.source.AsciiSearch;
+import io.lynse.query.source.ChunkKey;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.FieldSummary;
+import io.lynse.query.source.LineTemplate;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.ValueBounds;
@@ -17,6 +19,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Presents a stored chunk to queries, and converts read failures to Unavailable. */
 final class SegmentChunkReader implements ChunkReader {
@@ -30,6 +33,7 @@ final class SegmentChunkReader implements ChunkReader {
     private @Nullable ChunkDecoder decoder;
     private long @Nullable [] times;
     private long @Nullable [] sequences;
+    private @Nullable ChunkTemplates templates;
     private boolean closed;
 
     SegmentChunkReader(SegmentChunk chunk, Runnable onClose) {
@@ -44,6 +48,11 @@ final class SegmentChunkReader implements ChunkReader {
     }
 
     @Override
+    public ChunkKey key() {
+        return new ChunkKey(chunk.escapes(), chunk.escapes(), chunk.size());
+    }
+
+    @Override
     public long[] timesNanos() {
         if (times == null) times = file.readForQuery(() -> decoder().times());
         return times;
@@ -55,6 +64,13 @@ final class SegmentChunkReader implements ChunkReader {
         if (consecutive) return chunk.firstSequence() + row;
         if (sequences == null) sequences = file.readForQuery(() -> decoder().sequences());
         return sequences[row];
+    }
+
+    @Override
+    public LineTemplate template(int row) {
+        if (templates == null)
+            templates = file.readForQuery(() -> new ChunkTemplates(file, decoder()));
+        return templates.ofRow(row);
     }
 
     @Override
@@ -104,6 +120,17 @@ final class SegmentChunkReader implements ChunkReader {
         return file.readForQuery(this::decoder).directory().fields().stream()
                 .flatMap(field -> field.types().stream())
                 .toList();
+    }
+
+    @Override
+    public Set<String> fieldNames() {
+        return file.readForQuery(this::decoder).directory().indexOfField().keySet();
+    }
+
+    @Override
+    public int valueCount(String field) {
+        ColumnInfo column = columnInfo(field);
+        return column == null ? 0 : column.valueCount();
     }
 
     @Override

@@ -116,8 +116,7 @@ class SegmentAggregationIT {
         assertThat(run(query, stored, 1)).as(query).isNotEmpty().isEqualTo(run(query, buffered, 1));
     }
 
-    private static List<Map<String, Object>> run(
-            String query, List<EventChunk> chunks, int threads) {
+    static List<Map<String, Object>> run(String query, List<EventChunk> chunks, int threads) {
         var rows = new ArrayList<Map<String, Object>>();
         try (var executor =
                 new ShardQueryExecutor(new ShardQuerySettings(threads, 4, 64 << 20, 0))) {

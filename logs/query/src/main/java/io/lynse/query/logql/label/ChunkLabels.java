@@ -15,17 +15,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/**
- * Finds the {@link LabelScheme} of each event of a chunk. The lists of pushed names are parsed once
- * for each pair of dictionary codes. Not thread-safe.
- */
+/** Finds the {@link LabelScheme} of each event of a chunk. Not thread-safe. */
 final class ChunkLabels {
     /** Bounds the heap of the cached schemes, since every event can have its own names. */
     private static final int CACHED_NAMES_MAX = 8_192;
 
     /** The heap of a scheme without pushed names, in units of one name. */
     private static final int SCHEME_NAMES = 8;
+
+    private static final int SERIES_BYTES_MAX = 512 << 10;
 
     /**
      * The schemes of the events with the same lists of names.
@@ -47,19 +47,24 @@ final class ChunkLabels {
     private final String stream;
     private final ChunkReader reader;
     private final LabelColumns columns;
-    private final @Nullable FieldColumn labelLists;
-    private final @Nullable FieldColumn metadataLists;
-    private final Map<Long, Schemes> cache = new HashMap<>();
+    private final NameLists labelLists;
+    private final NameLists metadataLists;
+    private final Map<PushedNames.Lists, Schemes> cache = new HashMap<>();
+    private final Map<List<?>, Labels> series = new HashMap<>();
+    private final TemplatePlans plans = new TemplatePlans();
     private int cachedNames;
-    private long lastCodes;
+    private long seriesBytes;
+    private @Nullable List<?> lastKey;
+    private Labels lastSeries = Labels.NONE;
+    private PushedNames.Lists lastLists = new PushedNames.Lists("", "");
     private @Nullable Schemes last;
 
     ChunkLabels(String stream, ChunkReader reader) {
         this.stream = stream;
         this.reader = reader;
         columns = new LabelColumns(reader);
-        labelLists = storedColumn(PushedLabels.LABELS);
-        metadataLists = storedColumn(PushedLabels.METADATA);
+        labelLists = new NameLists(reader, PushedLabels.LABELS);
+        metadataLists = new NameLists(reader, PushedLabels.METADATA);
     }
 
     /** Returns the instance for the chunk of a stored event. */
@@ -71,45 +76,69 @@ final class ChunkLabels {
         return columns.isStored(field) ? reader.column(field) : null;
     }
 
-    ChunkReader reader() {
-        return reader;
+    /** Returns the series that an earlier event had for the key, or else computes it. */
+    Labels series(List<?> key, long keyBytes, Supplier<Labels> compute) {
+        if (!key.equals(lastKey)) {
+            Labels known = series.get(key);
+            lastSeries = known != null ? known : addSeries(key, keyBytes, compute.get());
+            lastKey = key;
+        }
+        return lastSeries;
+    }
+
+    private Labels addSeries(List<?> key, long keyBytes, Labels labels) {
+        series.put(key, labels);
+        seriesBytes += keyBytes + 2L * labels.text().length();
+        if (seriesBytes > SERIES_BYTES_MAX) {
+            series.clear();
+            seriesBytes = 0;
+        }
+        return labels;
+    }
+
+    TemplatePlans plans() {
+        return plans;
     }
 
     LabelScheme scheme(int row) {
-        int labels = labelLists == null ? FieldColumn.ABSENT : labelLists.code(row);
-        int metadata = metadataLists == null ? FieldColumn.ABSENT : metadataLists.code(row);
-        long codes = (long) labels << Integer.SIZE | metadata;
-        Schemes schemes = codes == lastCodes && last != null ? last : cache.get(codes);
+        return schemes(row).of(row);
+    }
+
+    private Schemes schemes(int row) {
+        String labels = labelLists.moveTo(row);
+        String metadata = metadataLists.moveTo(row);
+        if (last != null
+                && labels.equals(lastLists.labels())
+                && metadata.equals(lastLists.metadata())) return last;
+        var lists = new PushedNames.Lists(labels, metadata);
+        Schemes schemes = cache.get(lists);
         if (schemes == null) {
-            schemes = parse(names(labelLists, labels), names(metadataLists, metadata));
-            cache.put(codes, schemes);
+            schemes = newSchemes(PushedNames.of(lists));
+            cache.put(lists, schemes);
         }
-        lastCodes = codes;
+        lastLists = lists;
         last = schemes;
-        return schemes.of(row);
+        return schemes;
     }
 
-    private static List<String> names(@Nullable FieldColumn lists, int code) {
-        return lists != null && lists.value(code) instanceof String list
-                ? PushedLabels.names(list)
-                : List.of();
-    }
-
-    private Schemes parse(List<String> labels, List<String> metadata) {
-        int names = SCHEME_NAMES + labels.size() + metadata.size();
+    private Schemes newSchemes(PushedNames pushed) {
+        List<String> labels = pushed.sent();
+        int names = SCHEME_NAMES + labels.size() + pushed.metadata().size();
         QueryWork.count((long) QueryWork.ITEM_STEPS * names);
         if (cachedNames + names > CACHED_NAMES_MAX) {
             cache.clear();
+            series.clear(); // Its keys refer to the schemes.
             cachedNames = 0;
         }
         cachedNames += names;
         LabelScheme.Kind kind = labels.isEmpty() ? LabelScheme.Kind.OTHER : LabelScheme.Kind.PUSHED;
-        List<FieldColumn> attributes = metadata.isEmpty() ? resourceAttributes(labels) : List.of();
+        List<FieldColumn> attributes =
+                pushed.metadata().isEmpty() ? resourceAttributes(labels) : List.of();
         return new Schemes(
-                new LabelScheme(kind, labels, metadata, stream, columns),
+                new LabelScheme(kind, pushed, stream, reader, columns),
                 attributes.isEmpty()
                         ? null
-                        : new LabelScheme(LabelScheme.Kind.OTLP, labels, metadata, stream, columns),
+                        : new LabelScheme(LabelScheme.Kind.OTLP, pushed, stream, reader, columns),
                 attributes);
     }
 
@@ -131,15 +160,18 @@ final class ChunkLabels {
     @SuppressWarnings("ReferenceEquality") // A run of rows shares one instance.
     <T> Map<T, BitSet> partition(BitSet rows, Function<LabelScheme, T> property) {
         var parts = new HashMap<T, BitSet>();
-        if (rows.isEmpty()) return parts;
-        if (labelLists == null && metadataLists == null) {
-            parts.put(property.apply(scheme(0)), (BitSet) rows.clone());
-            return parts;
-        }
+        int end = 0;
         for (int from = rows.nextSetBit(0); from >= 0; ) {
-            LabelScheme scheme = scheme(from);
-            int end = rows.nextClearBit(from);
-            int to = from + 1;
+            Schemes schemes = schemes(from);
+            LabelScheme scheme = schemes.of(from);
+            int to =
+                    schemes.otlp != null
+                            ? from + 1
+                            : Math.min(labelLists.end(), metadataLists.end());
+            if (parts.isEmpty() && to >= rows.length())
+                return Map.of(property.apply(scheme), (BitSet) rows.clone());
+            if (from >= end) end = rows.nextClearBit(from);
+            to = Math.min(to, end);
             while (to < end && scheme(to) == scheme) to++;
             parts.computeIfAbsent(property.apply(scheme), _ -> new BitSet()).set(from, to);
             from = rows.nextSetBit(to);

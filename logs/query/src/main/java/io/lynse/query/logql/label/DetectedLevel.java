@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -61,8 +60,12 @@ public final class DetectedLevel {
     static LabelSource source(
             Map<String, String> labels, Map<String, String> metadata, LabelColumns columns) {
         var fields = new LinkedHashSet<String>();
-        for (Map<String, String> sent : List.of(labels, metadata))
-            FIELDS.stream().map(sent::get).filter(Objects::nonNull).forEach(fields::add);
+        for (Map<String, String> sent : List.of(labels, metadata)) {
+            for (String name : FIELDS) {
+                String field = sent.get(name);
+                if (field != null) fields.add(field);
+            }
+        }
         for (String name : FIELDS) {
             // A resource attribute describes the sender, and not the event.
             for (String field : columns.storedFields(name)) {
@@ -115,18 +118,30 @@ public final class DetectedLevel {
     static String ofLine(String stored) {
         QueryWork.count(QueryWork.ITEM_STEPS + stored.length());
         String line = ReadableText.withoutAnsi(stored);
-        if (KLOG.matcher(line).lookingAt()) return ofInitial(line.charAt(0));
+        if (!line.isEmpty()
+                && "IWEF".indexOf(line.charAt(0)) >= 0
+                && KLOG.matcher(line).lookingAt()) return ofInitial(line.charAt(0));
         for (int start = 0; start < Math.min(line.length(), SEARCHED_CHARS_MAX); ) {
             int end = start;
             while (end < line.length() && !isSeparator(line.charAt(end))) end++;
-            boolean isKey = line.startsWith("=", end) || line.startsWith("\":", end);
-            if (!isKey && end - start >= "INF".length() && end - start <= "critical".length()) {
+            if (end - start >= "INF".length()
+                    && end - start <= "critical".length()
+                    && mayStartLevel(line.charAt(start))
+                    && !line.startsWith("=", end)
+                    && !line.startsWith("\":", end)) {
                 String level = ofLineWord(line.substring(start, end));
                 if (level != null) return level;
             }
             start = end + 1;
         }
         return "unknown";
+    }
+
+    private static boolean mayStartLevel(char first) {
+        return switch (Character.toLowerCase(first)) {
+            case 'c', 'd', 'e', 'f', 'i', 'n', 'p', 's', 't', 'w' -> true;
+            default -> false;
+        };
     }
 
     private static String ofInitial(char initial) {
@@ -149,6 +164,7 @@ public final class DetectedLevel {
 
     /** A path or a name such as {@code /debug/vars} or {@code error.log} is one word. */
     private static boolean isSeparator(char next) {
+        if ((next >= 'a' && next <= 'z') || (next >= '0' && next <= '9')) return false;
         return !Character.isLetterOrDigit(next)
                 && next != '/'
                 && next != '.'

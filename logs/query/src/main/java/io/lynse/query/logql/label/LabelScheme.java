@@ -3,13 +3,13 @@ package io.lynse.query.logql.label;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.query.expression.LabelColumns;
-import io.lynse.query.expression.Row;
+import io.lynse.query.source.ChunkReader;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The rules that say which labels an event has. They depend only on how the event was sent, and on
@@ -29,8 +29,7 @@ final class LabelScheme {
         OTHER
     }
 
-    private static final List<String> BUILT_IN =
-            List.of(LogEvent.HOST, "source", "sourcetype", DetectedLevel.LABEL);
+    record NamedLabel(String name, LabelReader label) {}
 
     private final Kind kind;
     private final String stream;
@@ -38,52 +37,22 @@ final class LabelScheme {
     private final Map<String, String> labels;
     private final Map<String, String> metadata;
     private final Set<String> streamNames;
-    private final Set<String> metadataNames = new TreeSet<>();
-    private final Map<String, LabelSource> selectorSources = new HashMap<>();
-    private final Map<String, LabelSource> pipelineSources = new HashMap<>();
+    private final Set<String> metadataNames;
+    private final ChunkReader reader;
+    private final Map<String, LabelReader> selectorReaders = new HashMap<>();
+    private final Map<String, LabelReader> pipelineReaders = new HashMap<>();
+    private final List<NamedLabel> allLabels = new ArrayList<>();
 
     LabelScheme(
-            Kind kind,
-            List<String> labelList,
-            List<String> metadataList,
-            String stream,
-            LabelColumns columns) {
+            Kind kind, PushedNames names, String stream, ChunkReader reader, LabelColumns columns) {
         this.kind = kind;
         this.stream = stream;
+        this.reader = reader;
         this.columns = columns;
-        labels = fieldsByName(labelList);
-        metadata = fieldsByName(metadataList);
-        streamNames = streamNames(labels);
-        if (isPushed()) {
-            // As in Loki, metadata yields its name to the derived label.
-            String service = metadata.remove(ServiceName.LABEL);
-            if (service != null) metadata.putIfAbsent(ServiceName.LABEL + "_extracted", service);
-            metadataNames.add(DetectedLevel.LABEL);
-        }
-        metadataNames.addAll(metadata.keySet());
-        metadataNames.removeAll(streamNames);
-        metadataNames.remove(StoredLabel.TENANT);
-    }
-
-    static Set<String> streamNames(Map<String, String> labels) {
-        var names = new TreeSet<>(labels.isEmpty() ? BUILT_IN : labels.keySet());
-        names.addAll(List.of(LogEvent.INDEX, ServiceName.LABEL));
-        names.remove(StoredLabel.TENANT);
-        return names;
-    }
-
-    /** If several names have one spelling, the name that needs no change has priority. */
-    static Map<String, String> fieldsByName(List<String> list) {
-        var fields = new HashMap<String, String>();
-        for (String sent : list) {
-            String name =
-                    sent.equals(PushedLabels.CLIENT_INDEX)
-                            ? LogEvent.INDEX
-                            : LabelColumns.spelling(sent);
-            if (name.equals(sent) || !fields.containsKey(name))
-                fields.put(name, Row.resolveAlias(sent));
-        }
-        return fields;
+        labels = names.labels();
+        metadata = names.metadata();
+        streamNames = names.streamNames();
+        metadataNames = names.metadataNames();
     }
 
     boolean isPushed() {
@@ -109,14 +78,24 @@ final class LabelScheme {
         return metadataNames;
     }
 
-    LabelSource source(String name, boolean inSelector) {
-        Map<String, LabelSource> sources = inSelector ? selectorSources : pipelineSources;
-        LabelSource source = sources.get(name);
-        if (source == null) {
-            source = find(name, inSelector);
-            sources.put(name, source);
+    /** Returns the stream labels and the metadata, as a pipeline reads them. */
+    List<NamedLabel> allLabels() {
+        if (allLabels.isEmpty()) {
+            for (String name : streamNames) allLabels.add(new NamedLabel(name, label(name, false)));
+            for (String name : metadataNames)
+                allLabels.add(new NamedLabel(name, label(name, false)));
         }
-        return source;
+        return allLabels;
+    }
+
+    LabelReader label(String name, boolean inSelector) {
+        Map<String, LabelReader> readers = inSelector ? selectorReaders : pipelineReaders;
+        LabelReader label = readers.get(name);
+        if (label == null) {
+            label = new LabelReader(find(name, inSelector), reader);
+            readers.put(name, label);
+        }
+        return label;
     }
 
     private LabelSource find(String name, boolean inSelector) {

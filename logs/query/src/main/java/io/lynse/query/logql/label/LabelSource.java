@@ -1,11 +1,10 @@
 package io.lynse.query.logql.label;
 
 import io.lynse.query.expression.Values;
-import io.lynse.query.source.ChunkReader;
-import io.lynse.query.source.FieldColumn;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -54,22 +53,8 @@ record LabelSource(List<Input> inputs, @Nullable String constant, boolean detect
     }
 
     static LabelSource ofFields(List<String> fields) {
-        return new LabelSource(
-                fields.stream().map(field -> new Input(field, Reading.TEXT)).toList(), null, false);
-    }
-
-    /** Returns the label of one event, or null. */
-    @Nullable String read(ChunkReader reader, int row) {
-        for (Input input : inputs) {
-            FieldColumn column = reader.column(input.field);
-            if (column == null) continue;
-            String value = input.reading.apply(column.value(column.code(row)));
-            if (value != null) return value;
-        }
-        return fallback(reader, row);
-    }
-
-    @Nullable String fallback(ChunkReader reader, int row) {
-        return detectsLevel ? DetectedLevel.ofLine(reader.raw(row)) : constant;
+        var inputs = new ArrayList<Input>(fields.size());
+        for (String field : fields) inputs.add(new Input(field, Reading.TEXT));
+        return new LabelSource(inputs, null, false);
     }
 }

@@ -8,12 +8,12 @@ import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
-import io.lynse.query.syntax.TimeExpression;
+import io.lynse.query.source.LineTemplate;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * One stored event on its way through a LogQL pipeline. The line and the stored labels are read on
@@ -42,13 +43,14 @@ public final class LabeledLine {
     private final Map<String, String> parsed = new HashMap<>();
 
     /** The stored labels and fields that were removed. */
-    private final Set<String> hidden = new HashSet<>();
+    private @Nullable Set<String> hidden;
 
     /** If not null, all other stored labels and fields were removed. */
     private @Nullable Set<String> kept;
 
     private @Nullable String line;
     private @Nullable LabelScheme scheme;
+    private boolean isLineChanged;
     private boolean showsTenant;
     private long computedChars;
 
@@ -60,6 +62,7 @@ public final class LabeledLine {
     public LabeledLine original() {
         var original = new LabeledLine(row);
         original.showsTenant = showsTenant;
+        if (!isLineChanged) original.line = line;
         return original;
     }
 
@@ -78,7 +81,7 @@ public final class LabeledLine {
     }
 
     public long timeNanos() {
-        return TimeExpression.nanos((Instant) Objects.requireNonNull(row.get(LogEvent.TIME)));
+        return row.reader().timesNanos()[row.position()];
     }
 
     public String line() {
@@ -93,6 +96,24 @@ public final class LabeledLine {
 
     public void setLine(String text) {
         line = text;
+        isLineChanged = true;
+    }
+
+    /**
+     * Returns the planner's plan for the template of this line, or null if it must read the line.
+     */
+    public <T> @Nullable T plan(TemplatePlans.Planner<T> planner) {
+        LineTemplate template = isLineChanged ? null : row.reader().template(row.position());
+        return template == null
+                ? null
+                : ChunkLabels.of(row).plans().get(template, row.position(), planner);
+    }
+
+    /** Returns a part of this line, for a {@linkplain #plan plan}. */
+    public String text(LineTemplate.Hole hole) {
+        String text = hole.text(row.position());
+        QueryWork.count(16 + text.length());
+        return text;
     }
 
     /** Returns the value of a label, or an empty string. */
@@ -118,11 +139,11 @@ public final class LabeledLine {
     }
 
     private @Nullable String stored(String name, boolean inSelector) {
-        return scheme().source(name, inSelector).read(row.reader(), row.position());
+        return scheme().label(name, inSelector).read(row.position());
     }
 
     private boolean showsStored(String name) {
-        return !hidden.contains(name)
+        return (hidden == null || !hidden.contains(name))
                 && !parsed.containsKey(name)
                 && (kept == null || kept.contains(name) || name.equals(StoredLabel.TENANT))
                 && !isErrorLabel(name);
@@ -170,7 +191,7 @@ public final class LabeledLine {
      * not match.
      */
     public void hideField(String name) {
-        if (isField(name)) hidden.add(name);
+        if (scheme().showsFields() && isField(name)) hide(name);
     }
 
     /** A query that was written for Loki does not expect the name of the stream to be a label. */
@@ -194,6 +215,11 @@ public final class LabeledLine {
 
     public void remove(String name) {
         parsed.remove(name);
+        hide(name);
+    }
+
+    private void hide(String name) {
+        if (hidden == null) hidden = new HashSet<>();
         hidden.add(name);
     }
 
@@ -218,6 +244,10 @@ public final class LabeledLine {
         return visibleValues(scheme().metadataNames());
     }
 
+    public boolean hasParsed(Set<String> names) {
+        return parsed.size() >= names.size() && parsed.keySet().containsAll(names);
+    }
+
     public Map<String, String> parsedLabels() {
         return Collections.unmodifiableMap(parsed);
     }
@@ -228,6 +258,29 @@ public final class LabeledLine {
         labels.putAll(metadata());
         labels.putAll(parsed);
         return labels;
+    }
+
+    /**
+     * Returns the series of this line. Most lines have the labels of an earlier line of their
+     * chunk, and reuse its series. The line must not change afterwards.
+     *
+     * @param names the labels that {@code compute} reads by name
+     * @param readsAll whether {@code compute} also reads {@link #allLabels}
+     * @param compute must be the same function for all lines of the query
+     */
+    public Labels series(Collection<String> names, boolean readsAll, Supplier<Labels> compute) {
+        var key = new ArrayList<@Nullable Object>(readsAll ? 16 : names.size());
+        for (String name : names) key.add(find(name));
+        if (readsAll) {
+            key.add(scheme());
+            key.add(parsed);
+            for (LabelScheme.NamedLabel each : scheme().allLabels())
+                key.add(showsStored(each.name()) ? each.label().read(row.position()) : null);
+            QueryWork.count(16L * key.size());
+            if (showsTenant) key.add(find(StoredLabel.TENANT));
+        }
+        long keyBytes = 2 * computedChars + LABEL_BYTES * (1L + parsed.size()) + 8L * key.size();
+        return ChunkLabels.of(row).series(key, keyBytes, compute);
     }
 
     /** Returns the stored fields that are not labels, if a pipeline can read them. */

@@ -6,6 +6,8 @@ import io.lynse.query.aggregate.DerivedKey;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
+import io.lynse.query.source.ChunkCache;
+import io.lynse.query.source.ChunkKey;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.transform.ChunkFilter;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +38,11 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
     private static final Set<String> DERIVED =
             Set.of(LogEvent.INDEX, DetectedLevel.LABEL, ServiceName.LABEL);
 
+    /** The cache does not charge the size of a key. */
+    private static final int INDEXED_NAME_CHARS_MAX = 128;
+
+    private record IndexKey(ChunkKey chunk, String stream, String label) {}
+
     public static StoredLabel inSelector(String name) {
         return new StoredLabel(name, true);
     }
@@ -45,14 +53,13 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
 
     /** Returns the names of the stream labels of a pushed event, given its {@code _labels}. */
     public static Set<String> namesOfPushed(String list) {
-        return LabelScheme.streamNames(LabelScheme.fieldsByName(PushedLabels.names(list)));
+        return PushedNames.parse(new PushedNames.Lists(list, "")).streamNames();
     }
 
     @Override
     public String valueOf(Row row) {
-        ChunkLabels chunk = ChunkLabels.of(row);
-        LabelSource source = chunk.scheme(row.position()).source(name, inSelector);
-        return Objects.requireNonNullElse(source.read(chunk.reader(), row.position()), "");
+        LabelReader label = ChunkLabels.of(row).scheme(row.position()).label(name, inSelector);
+        return Objects.requireNonNullElse(label.read(row.position()), "");
     }
 
     /**
@@ -61,25 +68,67 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
      * @param onlyValue the only text that passes the test, if that is known
      */
     public ChunkFilter filter(@Nullable String onlyValue, Predicate<String> test) {
-        // The names of the tenant and of the built-in columns start with an underscore.
-        boolean needsField = inSelector && !DERIVED.contains(name) && !name.startsWith("_");
         ChunkFilter byLabel =
                 ChunkFilter.ofChunks(
                         (stream, reader, rows) -> {
-                            if (needsField && !test.test(""))
-                                retainCandidates(reader, rows, onlyValue, test);
-                            Map<LabelSource, BitSet> parts = partition(stream, reader, rows);
-                            rows.clear();
-                            parts.forEach(
-                                    (source, part) ->
-                                            rows.or(
-                                                    matches(
-                                                            source, reader, part, onlyValue,
-                                                            test)));
+                            ValueRuns index = index(stream, reader);
+                            if (index != null) index.retain(rows, test);
+                            else retainByColumns(stream, reader, rows, onlyValue, test);
                         });
         return inSelector && onlyValue != null && SourceMatcher.isNamedBy(name)
                 ? byLabel.or(SourceMatcher.filter(name, onlyValue))
                 : byLabel;
+    }
+
+    /** Returns whether only a stored field of this spelling can supply the label. */
+    private boolean needsField() {
+        // The names of the tenant and of the built-in columns start with an underscore.
+        return inSelector && !DERIVED.contains(name) && !name.startsWith("_");
+    }
+
+    /**
+     * Returns the label of all rows, or null if the columns are the cheaper way to test it. That
+     * holds for a pipeline, which sees only the selected rows, and for the level, which can need
+     * each line.
+     */
+    private @Nullable ValueRuns index(String stream, ChunkReader reader) {
+        if (!inSelector
+                || name.equals(DetectedLevel.LABEL)
+                || name.equals(TENANT)
+                || name.length() > INDEXED_NAME_CHARS_MAX) return null;
+        var key = new IndexKey(reader.key(), stream, name);
+        ValueRuns index = ChunkCache.get(ValueRuns.class, key, () -> buildIndex(stream, reader));
+        return index.isComplete() ? index : null;
+    }
+
+    private ValueRuns buildIndex(String stream, ChunkReader reader) {
+        int size = reader.key().size();
+        var rows = new BitSet();
+        rows.set(0, size);
+        if (needsField()) {
+            for (String field : new LabelColumns(reader).fields(name)) {
+                if (reader.valueCount(field) > ValueRuns.RUNS_MAX) return ValueRuns.TOO_MANY;
+            }
+            retainCandidates(reader, rows, null, value -> !value.isEmpty());
+            if (rows.isEmpty()) return ValueRuns.ofConstant("", size);
+        }
+        var dictionary = new LinkedHashMap<>(Map.of("", 0));
+        var codes = new int[size];
+        partition(stream, reader, rows)
+                .forEach((source, part) -> encode(source, reader, part, dictionary, codes));
+        return ValueRuns.of(codes, dictionary.size(), List.copyOf(dictionary.keySet())::get);
+    }
+
+    private void retainByColumns(
+            String stream,
+            ChunkReader reader,
+            BitSet rows,
+            @Nullable String onlyValue,
+            Predicate<String> test) {
+        if (needsField() && !test.test("")) retainCandidates(reader, rows, onlyValue, test);
+        Map<LabelSource, BitSet> parts = partition(stream, reader, rows);
+        rows.clear();
+        parts.forEach((source, part) -> rows.or(matches(source, reader, part, onlyValue, test)));
     }
 
     /**
@@ -97,13 +146,14 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
     }
 
     private Map<LabelSource, BitSet> partition(String stream, ChunkReader reader, BitSet rows) {
+        if (rows.isEmpty()) return Map.of();
         boolean isStream =
                 name.equals(TENANT)
                         || (name.equals(LogEvent.INDEX)
                                 && !reader.fieldNames().contains(PushedLabels.CLIENT_INDEX));
         if (isStream) return Map.of(LabelSource.ofConstant(stream), (BitSet) rows.clone());
         return new ChunkLabels(stream, reader)
-                .partition(rows, scheme -> scheme.source(name, inSelector));
+                .partition(rows, scheme -> scheme.label(name, inSelector).source());
     }
 
     /** Returns the rows that pass the test. Changes the given set. */
@@ -131,10 +181,10 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
             if (fallbackMayPass) matches.or(undecided);
             return matches;
         }
+        var label = new LabelReader(source, reader);
         var passesByLevel = new HashMap<String, Boolean>();
         for (int row = undecided.nextSetBit(0); row >= 0; row = undecided.nextSetBit(row + 1)) {
-            if (passesByLevel.computeIfAbsent(fallback(source, reader, row), test::test))
-                matches.set(row);
+            if (passesByLevel.computeIfAbsent(fallback(label, row), test::test)) matches.set(row);
         }
         return matches;
     }
@@ -158,9 +208,9 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
         column.retain(rows, acceptsCode);
     }
 
-    private static String fallback(LabelSource source, ChunkReader reader, int row) {
-        if (source.detectsLevel()) QueryWork.nextEvent();
-        return Objects.requireNonNullElse(source.fallback(reader, row), "");
+    private static String fallback(LabelReader label, int row) {
+        if (label.source().detectsLevel()) QueryWork.nextEvent();
+        return Objects.requireNonNullElse(label.fallback(row), "");
     }
 
     @Override
@@ -181,10 +231,10 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
             FieldColumn column = undecided.isEmpty() ? null : reader.column(input.field());
             if (column != null) encode(column, input.reading(), undecided, dictionary, codes);
         }
+        var label = new LabelReader(source, reader);
         int code = -1;
         for (int row = undecided.nextSetBit(0); row >= 0; row = undecided.nextSetBit(row + 1)) {
-            if (code < 0 || source.detectsLevel())
-                code = codeOf(fallback(source, reader, row), dictionary);
+            if (code < 0 || source.detectsLevel()) code = codeOf(fallback(label, row), dictionary);
             codes[row] = code;
         }
     }

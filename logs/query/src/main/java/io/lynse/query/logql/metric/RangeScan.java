@@ -188,6 +188,12 @@ public final class RangeScan {
 
     private final class SampleOutput implements LogSelection.Output {
         @Override
+        public boolean needs(LabeledLine line) {
+            return windows.rangeNanos() >= windows.stepNanos()
+                    || windows.paneOf(line.timeNanos()) != Windows.NO_PANE;
+        }
+
+        @Override
         public boolean write(LabeledLine line, Row row) {
             long pane = windows.paneOf(line.timeNanos());
             if (pane == Windows.NO_PANE) return false;
@@ -219,9 +225,16 @@ public final class RangeScan {
 
         private Labels series(LabeledLine line) {
             if (range.grouping().keepsNames() && wantedNames.isEmpty()) return Labels.NONE;
+            // The sample is not part of the series, and would make the labels of most lines differ.
+            if (range.unwrap() != null && !range.grouping().keepsNames())
+                line.remove(range.unwrap().label());
+            return line.series(wantedNames, !range.grouping().keepsNames(), () -> newSeries(line));
+        }
+
+        private Labels newSeries(LabeledLine line) {
             Map<String, String> labels =
                     range.grouping().keepsNames() ? new HashMap<>() : line.allLabels();
-            if (range.unwrap() != null) labels.remove(range.unwrap().label());
+
             for (String name : wantedNames) labels.put(name, line.get(name));
             return range.grouping().keepsNames()
                     ? Labels.of(labels)

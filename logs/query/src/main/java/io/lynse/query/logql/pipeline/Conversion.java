@@ -56,8 +56,8 @@ public enum Conversion {
 
     /** Accepts the floating-point syntax of Go. */
     private static @Nullable Double number(String text) {
-        long whole = smallInteger(text);
-        if (whole >= 0) return (double) whole;
+        double plain = shortDecimal(text);
+        if (plain >= 0) return plain;
         Double decimal = Quantities.number(text);
         if (decimal != null || text.length() > UNUSUAL_CHARS_MAX) return decimal;
         if (text.equalsIgnoreCase("nan")) return Double.NaN;
@@ -69,15 +69,25 @@ public enum Conversion {
         return Double.isFinite(value) ? value : null;
     }
 
-    /** Returns the value of a few digits, or -1 for any other text. */
-    private static long smallInteger(String text) {
+    /**
+     * Returns the value of a few digits with an optional point, or -1 for any other text. Both
+     * operands of the division are exact, so the result is rounded correctly.
+     */
+    private static double shortDecimal(String text) {
         if (text.isEmpty() || text.length() > DIGITS_ALWAYS_EXACT) return -1;
         long value = 0;
+        long divisor = 0;
         for (int at = 0; at < text.length(); at++) {
-            int digit = text.charAt(at) - '0';
-            if (digit < 0 || digit > 9) return -1;
-            value = 10 * value + digit;
+            char next = text.charAt(at);
+            if (next >= '0' && next <= '9') {
+                value = 10 * value + (next - '0');
+                divisor *= 10;
+            } else if (next == '.' && at > 0 && divisor == 0) {
+                divisor = 1;
+            } else {
+                return -1;
+            }
         }
-        return value;
+        return (double) value / Math.max(1, divisor);
     }
 }

@@ -35,6 +35,11 @@ public record FieldOutput(List<String> labels, boolean writesLine) implements Lo
     }
 
     @Override
+    public boolean isOptional() {
+        return true;
+    }
+
+    @Override
     public boolean mayWrite(String field) {
         return labels.contains(field) || (writesLine && field.equals(LogEvent.RAW));
     }

@@ -2,6 +2,8 @@ package io.lynse.query.logql.pipeline;
 
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.LabeledLine;
+import io.lynse.query.logql.label.TemplatePlans;
+import io.lynse.query.source.LineTemplate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,8 @@ public sealed interface JsonParser extends LineParser {
     }
 
     /** Extracts all members except arrays and nulls. */
-    record AllMembers(LabelDemand demand) implements JsonParser {
-        private static final int DEPTH_MAX = 64;
+    record AllMembers(LabelDemand demand) implements JsonParser, TemplatePlans.Planner<JsonPlan> {
+        static final int DEPTH_MAX = 64;
 
         private enum Outcome {
             END_OF_OBJECT,
@@ -37,8 +39,15 @@ public sealed interface JsonParser extends LineParser {
         @Override
         public boolean read(LabeledLine line) {
             if (demand.isMetBy(line)) return true;
+            JsonPlan plan = line.plan(this);
+            if (plan != null && plan.tryExtract(line)) return true;
             JsonScanner json = JsonScanner.of(line.line(), "{");
             return json != null && flatten(json, "", 1, line) != Outcome.MALFORMED;
+        }
+
+        @Override
+        public @Nullable JsonPlan plan(LineTemplate template) {
+            return JsonPlan.of(template, demand);
         }
 
         private Outcome flatten(JsonScanner json, String prefix, int depth, LabeledLine line) {
@@ -49,7 +58,8 @@ public sealed interface JsonParser extends LineParser {
                 if (kind != '{' && prefix.isEmpty() && !json.keyMayBeIn(demand)) continue;
                 String key = json.key();
                 if (key == null) return Outcome.MALFORMED;
-                String name = join(prefix, key.strip(), line);
+                if (!prefix.isEmpty()) line.charge(prefix.length());
+                String name = join(prefix, key.strip());
                 if (kind == '{' && demand.includesPrefix(name)) {
                     Outcome nested = flatten(json.enter(), name, depth + 1, line);
                     if (nested != Outcome.END_OF_OBJECT) return nested;
@@ -61,9 +71,9 @@ public sealed interface JsonParser extends LineParser {
             return json.isMalformed() ? Outcome.MALFORMED : Outcome.END_OF_OBJECT;
         }
 
-        private static String join(String prefix, String key, LabeledLine line) {
+        static String join(String prefix, String key) {
             if (prefix.isEmpty()) return key;
-            line.charge(prefix.length());
+
             return key.isEmpty() ? prefix : prefix + "_" + key;
         }
 

@@ -89,6 +89,12 @@ final class JsonScanner {
         return text.charAt(valueStart);
     }
 
+    /** Returns whether the skipped value, apart from its quotes, is the character at this index. */
+    boolean isOnlyCharacterAt(int index) {
+        int quotes = kind() == '"' ? 1 : 0;
+        return valueStart + quotes == index && at - quotes == index + 1;
+    }
+
     boolean keyMayBeIn(LabelDemand demand) {
         return demand.mayInclude(text, keyStart, keyEnd);
     }

@@ -6,6 +6,7 @@ import io.lynse.query.logql.label.LabeledLine;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,6 +56,13 @@ public final class LabelDemand {
         return new LabelDemand(Set.copyOf(names), true);
     }
 
+    LabelDemand withoutErrors() {
+        if (names == null || !readsError) return this;
+        var others = new HashSet<>(names);
+        others.removeIf(LabeledLine::isErrorLabel);
+        return new LabelDemand(Set.copyOf(others), entersAllObjects);
+    }
+
     boolean isEmpty() {
         return names != null && names.isEmpty();
     }
@@ -87,6 +95,6 @@ public final class LabelDemand {
     boolean isMetBy(LabeledLine line) {
         if (names == null || readsError) return false;
         QueryWork.count(16L * names.size());
-        return line.parsedLabels().keySet().containsAll(names);
+        return line.hasParsed(names);
     }
 }

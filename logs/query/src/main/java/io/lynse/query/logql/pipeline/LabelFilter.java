@@ -37,6 +37,9 @@ public sealed interface LabelFilter extends PipelineStep {
      */
     record Text(String name, Predicate<String> test, @Nullable String onlyValue)
             implements LabelFilter {
+        /** Grafana sends this test for a variable that is set to "All". */
+        public static final Predicate<String> ANY_VALUE = _ -> true;
+
         @Override
         public boolean apply(LabeledLine line) {
             return test.test(line.get(name));

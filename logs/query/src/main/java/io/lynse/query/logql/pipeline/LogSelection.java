@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 
 /**
  * A stream selector with its pipeline, as stages of the query plan. A filter that sees the event as
- * it is stored runs on whole chunks. All other steps form one row stage. Thread-safe.
+ * it is stored runs on whole chunks. All other steps form one row stage. A chunk finds only the
+ * candidates of a line filter. Their lines are tested in the row stage if possible, so that a line
+ * is restored once, and not at all beyond the limit of a query. Thread-safe.
  */
 public final class LogSelection {
     /** Writes what later stages need of a line into its row. */
@@ -32,6 +34,16 @@ public final class LogSelection {
 
         boolean mayWrite(String field);
 
+        /** Returns false to drop a line before any step reads it. */
+        default boolean needs(LabeledLine line) {
+            return true;
+        }
+
+        /** Returns whether later stages can skip the row stage if that stage drops no rows. */
+        default boolean isOptional() {
+            return false;
+        }
+
         default boolean dropsRows() {
             return false;
         }
@@ -40,6 +52,7 @@ public final class LogSelection {
     private final List<LabelFilter.Text> selector;
     private final List<LabelFilter.Text> tenants;
     private final List<Stage> filters = new ArrayList<>();
+    private final List<PipelineStep> lineTests = new ArrayList<>();
     private final List<PipelineStep> rowSteps = new ArrayList<>();
 
     public LogSelection(List<LabelFilter.Text> selector, List<PipelineStep> steps) {
@@ -47,6 +60,7 @@ public final class LogSelection {
                 selector.stream().filter(each -> !each.name().equals(StoredLabel.TENANT)).toList();
         tenants = selector.stream().filter(each -> each.name().equals(StoredLabel.TENANT)).toList();
         selector.stream()
+                .filter(each -> !each.test().equals(LabelFilter.Text.ANY_VALUE))
                 .sorted(Comparator.comparingInt(LogSelection::cost))
                 .map(
                         each ->
@@ -71,11 +85,28 @@ public final class LogSelection {
                     case LabelFilter labels when rowSteps.isEmpty() -> labels.chunkFilter();
                     case LineFilter lines
                             when rowSteps.stream().noneMatch(PipelineStep::changesText) ->
-                            lines.chunkFilter();
+                            addLineFilter(lines);
                     default -> null;
                 };
         if (filter == null) rowSteps.add(step);
         else filters.add(new ChunkStage(filter));
+    }
+
+    /** Returns the part of the filter that runs on whole chunks. */
+    private ChunkFilter addLineFilter(LineFilter filter) {
+        if (filter.excludesByNeedles())
+            return filter.candidates()
+                    .and(ChunkFilter.ofRows(row -> !filter.apply(new LabeledLine(row))))
+                    .negate();
+        lineTests.add(filter);
+        return filter.candidates();
+    }
+
+    private static boolean passes(List<PipelineStep> steps, LabeledLine line) {
+        for (int i = 0; i < steps.size(); i++) {
+            if (!steps.get(i).apply(line)) return false;
+        }
+        return true;
     }
 
     /** Returns the matchers of the selector, except those of the tenant. */
@@ -112,7 +143,12 @@ public final class LogSelection {
     }
 
     public List<Stage> filters() {
-        return List.copyOf(filters);
+        var all = new ArrayList<>(filters);
+        if (!lineTests.isEmpty())
+            all.add(
+                    new ChunkStage(
+                            ChunkFilter.ofRows(row -> passes(lineTests, new LabeledLine(row)))));
+        return all;
     }
 
     boolean changesText() {
@@ -123,8 +159,11 @@ public final class LogSelection {
     public List<Stage> stages(Output output) {
         // As in Loki, the tenant is a label only in a query that can read several tenants.
         boolean showsTenant = tenants.stream().anyMatch(each -> each.onlyValue() == null);
-        var lines = new LineStage(rowSteps, output, showsTenant);
-        return Stream.concat(filters.stream(), Stream.of(lines)).toList();
+        var stages = new ArrayList<>(output.isOptional() ? filters() : filters);
+        var steps = new ArrayList<>(rowSteps);
+        if (!output.isOptional()) steps.addAll(0, lineTests);
+        stages.add(new LineStage(steps, output, showsTenant));
+        return stages;
     }
 
     private record ChunkStage(ChunkFilter chunkFilter) implements RowStage {
@@ -166,10 +205,7 @@ public final class LogSelection {
             return row -> {
                 var line = new LabeledLine(row);
                 if (showsTenant) line.showTenant();
-                for (PipelineStep step : steps) {
-                    if (!step.apply(line)) return false;
-                }
-                return output.write(line, row);
+                return output.needs(line) && passes(steps, line) && output.write(line, row);
             };
         }
     }

@@ -35,7 +35,9 @@ public sealed interface LogfmtParser extends LineParser {
 
         @Override
         public @Nullable LineParser narrowedTo(LabelDemand other) {
-            return other.isEmpty() ? null : new AllPairs(strict, keepsEmpty, other);
+            // Only a strict parser can find an error in the rest of a line.
+            LabelDemand needed = strict ? other : other.withoutErrors();
+            return needed.isEmpty() ? null : new AllPairs(strict, keepsEmpty, needed);
         }
 
         @Override

@@ -159,7 +159,7 @@ public final class PipelineOptimizer {
         @Override
         public boolean apply(LabeledLine line) {
             LabeledLine copy = line.original();
-            copy.setLine(line.line());
+
             for (PipelineStep step : steps) {
                 if (!step.apply(copy)) return false;
             }

@@ -2,7 +2,6 @@ package io.lynse.query.logql.syntax;
 
 import com.google.re2j.Pattern;
 
-import io.lynse.query.budget.Regexes;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Quantities;
 import io.lynse.query.logql.label.StoredLabel;
@@ -24,6 +23,7 @@ import io.lynse.query.logql.pipeline.PipelineOptimizer;
 import io.lynse.query.logql.pipeline.PipelineStep;
 import io.lynse.query.logql.pipeline.RegexpParser;
 import io.lynse.query.logql.pipeline.TextTemplate;
+import io.lynse.query.logql.pipeline.WildcardRegex;
 import io.lynse.query.syntax.ComparisonOperator;
 
 import org.jspecify.annotations.Nullable;
@@ -329,12 +329,13 @@ final class SelectionParser {
         String text = in.string();
         Set<String> values = LiteralAlternatives.parse(text);
         if (values != null) return values::contains;
+        if (text.equals(".*")) return LabelFilter.Text.ANY_VALUE;
         if (text.equals(".+") || text.equals("(.+)")) return value -> !value.isEmpty();
         in.reset(start);
         Pattern regex = in.regex(flags);
         LiteralRegex literals = LiteralRegex.parse(text);
         if (literals != null) return literals::matches;
-        return LiteralRegex.prefilter(text).and(value -> Regexes.matcher(regex, value).matches());
+        return WildcardRegex.test(text, regex, false);
     }
 
     /**

@@ -41,6 +41,30 @@ class RegexShortcutsPropertyTest {
     }
 
     @Test
+    void wildcardsMatchLikeTheirExpression() {
+        var random = new Random(SEED);
+        List<String> tokens =
+                List.of(
+                        "a", "a", "b", "ab", "\\.", ".*", ".*", ".+", ".+?", "|", "^", "$", "{",
+                        "}");
+        List<String> characters = List.of("a", "a", "b", "ab", ".", "{", "😀", "\n");
+        for (int i = 0; i < EXPRESSIONS; i++) {
+            Pattern regex = Pattern.compile(join(tokens, random));
+            for (int j = 0; j < 10; j++) assertSameMatches(regex, join(characters, random));
+        }
+        forEachCase(RegexShortcutsPropertyTest::assertSameMatches);
+    }
+
+    private static void assertSameMatches(Pattern regex, String text) {
+        assertThat(
+                        List.of(
+                                WildcardRegex.test(regex.pattern(), regex, true).test(text),
+                                WildcardRegex.test(regex.pattern(), regex, false).test(text)))
+                .as("seed %d: %s on %s", SEED, regex, text)
+                .containsExactly(regex.matcher(text).find(), regex.matches(text));
+    }
+
+    @Test
     void eachMatchContainsANeedle() {
         forEachCase(
                 (regex, text) -> {
