@@ -49,7 +49,7 @@ record TrainingClient(int port, @Nullable String apiKey, BooleanSupplier isAlive
         Deadline deadline = Deadline.after(TIMEOUT);
         while (true) {
             Response response = exchange(method, path, type, body);
-            if (response.status() == 200) return response.text();
+            if (response.status() == 200 || response.status() == 204) return response.text();
             if (!isAlive.getAsBoolean()) {
                 throw new IOException("a service exited before the response to " + path);
             }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -74,6 +75,7 @@ final class TrainingWorkload {
         post("/collection_shape", target.json(""));
         ingestLogs(database);
         queryLogs();
+        queryLogQl();
         for (String path : new String[] {"/metrics", "/health", "/list_databases"}) {
             client.get(path);
         }
@@ -152,6 +154,39 @@ final class TrainingWorkload {
                             requestId(i)));
         }
         client.send("POST", "/api/v1/ingest/raw", "text/plain", UTF_8.encode(lines.toString()));
+        pushToLoki(source, lines.toString());
+    }
+
+    private void pushToLoki(String job, String lines) throws IOException, InterruptedException {
+        var entries = new StringJoiner(",");
+        long nanos = System.currentTimeMillis() * 1_000_000;
+        for (String line : lines.lines().toList())
+            entries.add("[\"" + nanos-- + "\",\"" + line.replace("\"", "\\\"") + "\"]");
+        post(
+                "/loki/api/v1/push",
+                "{\"streams\":[{\"stream\":{\"job\":\"%s\"},\"values\":[%s]}]}"
+                        .formatted(job, entries));
+    }
+
+    private void queryLogQl() throws IOException, InterruptedException {
+        String queries =
+                """
+                {job=~".+"} |= "completed" != "debug" | logfmt | status > 200
+                {job=~"[a-z]+"} |~ "(?i)error" | json | line_format "{{.host}} {{if eq .level `info`}}ok{{end}}"
+                {job!=""} |~ "level.*id" | pattern "<_> <rest>" | regexp "id=(?P<id>[0-9a-f]+)" | drop rest
+                sum by (detected_level) (count_over_time({service_name=~".+"} |= "host" [5m]))
+                topk(3, sum by (host) (rate({job!=""} | json | __error__="" [5m]))) or vector(0)
+                quantile_over_time(0.9, {job!=""} | logfmt | unwrap status | __error__="" [5m]) by (host)
+                avg(bytes_over_time({job!=""} [5m]) / count_over_time({job!=""} [5m]))
+                """;
+        long end = Instant.now().getEpochSecond() + 60;
+        for (String query : queries.lines().toList())
+            client.get(
+                    "/loki/api/v1/query_range?step=60&end="
+                            + end
+                            + "&query="
+                            + URLEncoder.encode(query, UTF_8));
+        client.get("/loki/api/v1/labels");
     }
 
     private static String requestId(int line) {
