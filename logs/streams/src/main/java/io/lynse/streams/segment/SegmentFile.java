@@ -139,13 +139,15 @@ public final class SegmentFile implements AutoCloseable {
         List<SegmentChunk> loaded = chunks;
         if (loaded != null) return loaded;
         try {
-            // Concurrent first calls read the same index, so no lock is needed.
             loaded = readIndex();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        chunks = loaded;
-        return loaded;
+        // Concurrent first calls must share one list, because close() uncaches only that one.
+        synchronized (this) {
+            if (chunks == null) chunks = loaded;
+            return chunks;
+        }
     }
 
     private List<ChunkEntry> readEntries() throws IOException {
