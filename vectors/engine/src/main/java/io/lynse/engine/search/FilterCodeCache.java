@@ -3,9 +3,7 @@ package io.lynse.engine.search;
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.cache.SegmentIndexKey;
-import io.lynse.engine.index.graph.GraphCodes;
-import io.lynse.engine.index.graph.TransposedCodes;
-import io.lynse.engine.index.hnsw.GraphSegments;
+import io.lynse.engine.index.hnsw.FilterCodes;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.memory.MemoryUse;
 
@@ -14,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Keeps {@link TransposedCodes} for the filters whose matches are scanned often, such as tenants. A
+ * Keeps {@link FilterCodes} for the filters whose matches are scanned often, such as tenants. A
  * search returns the same rows with and without an entry. Thread-safe.
  *
  * <p>The key is the set of matches in a segment, so an entry cannot become stale. The set includes
@@ -42,18 +39,11 @@ public final class FilterCodeCache implements AutoCloseable {
     /** The key of a queued build is not charged to the budget yet. */
     private static final int QUEUED_MAX = 8;
 
-    /** Compiled code serves the whole process. */
-    private static final AtomicBoolean WARM_UP_STARTED = new AtomicBoolean();
-
-    private record Matches(FixedBitSet rows, int hash) implements SegmentIndexKey<TransposedCodes> {
+    private record Matches(FixedBitSet rows, int hash) implements SegmentIndexKey<FilterCodes> {
 
         @Override
-        public @Nullable TransposedCodes build(SegmentView segment, BuildMemory memory) {
-            GraphCodes codes = GraphSegments.codes(segment.reader());
-            if (codes == null) return null;
-            var transposed = new TransposedCodes(codes, rows, memory::reserve);
-            if (!WARM_UP_STARTED.getAndSet(true)) transposed.warmUp(() -> memory.reserve(0));
-            return transposed;
+        public @Nullable FilterCodes build(SegmentView segment, BuildMemory memory) {
+            return FilterCodes.of(segment.reader(), rows, memory::reserve);
         }
 
         @Override
@@ -90,13 +80,13 @@ public final class FilterCodeCache implements AutoCloseable {
      *
      * @param part a part whose graph is loaded with its codes
      */
-    @Nullable TransposedCodes find(SearchedPart part) {
+    @Nullable FilterCodes find(SearchedPart part) {
         FixedBitSet selected = part.selected();
         if (selected == null || !(part.part() instanceof SegmentView segment)) return null;
         if (part.size() < Math.max(ROWS_MIN, segment.size() / SPARSE_DIVISOR)) return null;
         int hash = hash(selected) + part.vectorsKey().hashCode();
         var key = new Matches(selected, hash);
-        TransposedCodes ready = entries.find(segment, key);
+        FilterCodes ready = entries.find(segment, key);
         if (ready == null && entries.pending() < QUEUED_MAX && countScan(hash)) {
             entries.buildRequired(segment, key);
         }

@@ -1,9 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.CodeScan;
-import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.LoadedGraph;
-import io.lynse.engine.index.graph.TransposedCodes;
 import io.lynse.engine.index.kernels.RowBatches;
 import io.lynse.model.index.Metric;
 
@@ -22,23 +20,12 @@ public final class GraphSegments {
         return GraphReader.of(segment) != null;
     }
 
-    /** Returns the codes of a loaded graph, or null. They are valid while the segment is open. */
-    public static @Nullable GraphCodes codes(LeafReader segment) {
-        GraphReader graph = GraphReader.of(segment);
-        LoadedGraph loaded = graph == null ? null : graph.loaded();
-        return loaded == null ? null : loaded.vectors().codes();
-    }
-
     /** Selects the rows that an exact search must score. */
     public interface CodeScanner {
 
         /** See {@link CodeScan#candidates}. */
         int @Nullable [] candidates(
-                RowBatches rows,
-                @Nullable TransposedCodes transposed,
-                float[] query,
-                int k,
-                float worstScore)
+                RowBatches rows, @Nullable FilterCodes copy, float[] query, int k, float worstScore)
                 throws IOException;
     }
 
@@ -49,7 +36,13 @@ public final class GraphSegments {
         LoadedGraph loaded = graph.loaded();
         if (loaded == null) graph.retryLoad(segment);
         if (loaded == null || loaded.vectors().codes() == null) return null;
-        return (rows, transposed, query, k, worstScore) ->
-                CodeScan.candidates(loaded.vectors(), rows, transposed, query, k, worstScore);
+        return (rows, copy, query, k, worstScore) ->
+                CodeScan.candidates(
+                        loaded.vectors(),
+                        rows,
+                        copy == null ? null : copy.transposed(),
+                        query,
+                        k,
+                        worstScore);
     }
 }

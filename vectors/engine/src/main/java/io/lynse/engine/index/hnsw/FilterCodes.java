@@ -1,0 +1,41 @@
+package io.lynse.engine.index.hnsw;
+
+import io.lynse.engine.index.graph.GraphCodes;
+import io.lynse.engine.index.graph.LoadedGraph;
+import io.lynse.engine.index.graph.TransposedCodes;
+
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.util.Accountable;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+
+/** A copy of a graph's codes for the rows that match a filter, in the layout for fast scans. */
+public record FilterCodes(TransposedCodes transposed) implements Accountable {
+
+    /** Compiled code serves the whole process. */
+    private static final AtomicBoolean WARM_UP_STARTED = new AtomicBoolean();
+
+    /**
+     * Returns null unless the segment's graph is loaded with its codes.
+     *
+     * @param reserve receives the bytes of each allocation, and throws to cancel the work
+     */
+    public static @Nullable FilterCodes of(
+            LeafReader segment, FixedBitSet rows, LongConsumer reserve) {
+        GraphReader graph = GraphReader.of(segment);
+        LoadedGraph loaded = graph == null ? null : graph.loaded();
+        GraphCodes codes = loaded == null ? null : loaded.vectors().codes();
+        if (codes == null) return null;
+        var transposed = new TransposedCodes(codes, rows, reserve);
+        if (!WARM_UP_STARTED.getAndSet(true)) transposed.warmUp(() -> reserve.accept(0));
+        return new FilterCodes(transposed);
+    }
+
+    @Override
+    public long ramBytesUsed() {
+        return transposed.ramBytesUsed();
+    }
+}
