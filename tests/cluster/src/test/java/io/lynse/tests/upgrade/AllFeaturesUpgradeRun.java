@@ -18,22 +18,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Upgrades three equal nodes under load, and finalizes the upgrade. The cluster has exact and HNSW
- * collections, a Qdrant collection, native and pushed logs, an alert rule, blocks that are only in
- * the object store, and the {@link AddedFeatures} of its release. No request may fail, and all data
- * must open after a kill. Run it with {@code .ci/full upgrade}.
+ * Upgrades three equal nodes under load, and finalizes the upgrade. The cluster has a keys file,
+ * exact and HNSW collections, a Qdrant collection, native and pushed logs, an alert rule, blocks
+ * that are only in the object store, and the {@link AddedFeatures} of its release. No request may
+ * fail, and all data must open after a kill. Run it with {@code .ci/full upgrade}.
  */
 class AllFeaturesUpgradeRun {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int NODES = 3;
+    private static final String ADMIN_KEY = "admin-key-of-the-upgrade";
 
     /** A shard builds no graph for fewer than 2,048 rows. */
     private static final int GRAPH_ROWS = 4_600;
@@ -44,10 +48,11 @@ class AllFeaturesUpgradeRun {
     private final Webhook webhook = new Webhook();
     private final EqualCluster cluster;
     private final Path store;
+    private final Path keysFile;
     private final List<Integer> qdrantPorts = FreePorts.find(NODES);
     private final RoundRobin balancer = new RoundRobin(List.of());
     private final RoundRobin qdrantBalancer =
-            new RoundRobin(qdrantPorts.stream().map(Api::at).toList());
+            new RoundRobin(IntStream.range(0, NODES).mapToObj(this::qdrantApi).toList());
     private final NumberedRows flat = new NumberedRows(balancer, "flat", "FLAT-L2");
     private final NumberedRows graph = new NumberedRows(balancer, "graph", "HNSW-L2");
     private final NumberedPoints points = new NumberedPoints(qdrantBalancer);
@@ -65,6 +70,18 @@ class AllFeaturesUpgradeRun {
                         "--storage-upload-interval=5s",
                         "--alerts-webhook-url=http://" + webhook.address());
         store = cluster.directory().resolve("store");
+        keysFile =
+                Files.writeString(
+                        cluster.directory().resolve("keys.txt"),
+                        "operator admin " + ADMIN_KEY + "\n");
+        cluster.withStore(
+                Map.of(
+                        "LYNSE_API_KEYS_FILE",
+                        keysFile.toString(),
+                        "LYNSE_API_KEY",
+                        "process-key-of-the-upgrade",
+                        Node.CLIENT_KEY,
+                        ADMIN_KEY));
         for (Node node : cluster.nodes()) balancer.add(node.api());
     }
 
@@ -82,6 +99,7 @@ class AllFeaturesUpgradeRun {
     @Test
     void fromRelease040() throws IOException {
         cluster.withStore(Release040Features.VARIABLES);
+        Files.writeString(keysFile, Tenant.KEYS_FILE_LINE, StandardOpenOption.APPEND);
         upgrade(Release.V0_4, new Release040Features(cluster, balancer, qdrantBalancer, alerts));
     }
 
@@ -240,15 +258,19 @@ class AllFeaturesUpgradeRun {
         node.startFrom(release).awaitReady();
         awaitHealthy();
         balancer.add(node.api());
-        qdrantBalancer.add(Api.at(qdrantPorts.get(index)));
+        qdrantBalancer.add(qdrantApi(index));
         alerts.fireNext();
         load.awaitProgress();
     }
 
     private void stop(int index) {
         balancer.remove(cluster.node(index).api());
-        qdrantBalancer.remove(Api.at(qdrantPorts.get(index)));
+        qdrantBalancer.remove(qdrantApi(index));
         cluster.node(index).stop();
+    }
+
+    private Api qdrantApi(int index) {
+        return Api.at(qdrantPorts.get(index)).withKey(ADMIN_KEY);
     }
 
     private void awaitHealthy() {

@@ -22,7 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Uses what release 0.4.0 stores in the format versions 11 to 13: {@link NumberedDocuments}, a
  * changed replication factor, a finished and an unfinished resharding, spread log events, content
- * ids, a LogQL alert rule and an expiry hold. That release also writes a snapshot and a backup.
+ * ids, a LogQL alert rule and an expiry hold. That release also writes a snapshot and a backup. A
+ * {@link Tenant} uses a limited key.
  */
 final class Release040Features implements AddedFeatures {
     /** The nodes keep this setting, so only the metadata has the raised factor. */
@@ -47,6 +48,7 @@ final class Release040Features implements AddedFeatures {
     private final NumberedRows resharded;
     private final NumberedLogs sliced;
     private final NumberedLogs busyHost;
+    private final Tenant tenant;
 
     Release040Features(
             EqualCluster cluster,
@@ -60,10 +62,12 @@ final class Release040Features implements AddedFeatures {
         resharded = new NumberedRows(client, "resharded", "FLAT-L2");
         sliced = NumberedLogs.inTimeSlices(client);
         busyHost = NumberedLogs.ofBusyHost(client);
+        tenant = new Tenant(client);
     }
 
     @Override
     public void create() throws IOException {
+        tenant.create();
         createExpiringRows();
         raiseReplicationFactor();
 
@@ -115,6 +119,7 @@ final class Release040Features implements AddedFeatures {
                     sliced.queryLogQl();
                     busyHost.sendRaw(0, BUSY_BATCH);
                     busyHost.query();
+                    tenant.verify();
                     LockSupport.parkNanos(WRITE_PAUSE.toNanos());
                 });
     }
@@ -137,6 +142,7 @@ final class Release040Features implements AddedFeatures {
         busyHost.verifyAll();
         documents.verifyAll();
         resharded.verifyAll();
+        tenant.verify();
         assertExpiredRowIsKept();
         assertThat(get("/cluster_info?tables=false").at("/topology/replication_factor").asInt())
                 .isEqualTo(FACTOR);

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLContext;
  * A plain HTTP client for one server. Thread-safe.
  *
  * @param base {@code http://host:port}
- * @param apiKey sent as a bearer token, or empty for none
+ * @param apiKey sent as a bearer token unless a request has its own, or empty for none
  * @param timeout the timeout of one request
  * @param client shared by all instances that trust the same certificates
  */
@@ -146,7 +146,9 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
             throws IOException {
         var request = HttpRequest.newBuilder(URI.create(base + path)).timeout(timeout);
         headers.forEach(request::header);
-        if (!apiKey.isEmpty()) request.header("Authorization", "Bearer " + apiKey);
+        if (!apiKey.isEmpty() && !headers.containsKey("Authorization")) {
+            request.header("Authorization", "Bearer " + apiKey);
+        }
         request.method(method, body);
         try {
             return client.send(request.build(), handler);

@@ -43,6 +43,9 @@ public final class Node implements AutoCloseable {
     public static final Map<String, String> FAST_START_ENVIRONMENT =
             Map.of("LYNSE_JAVA_OPTS", LynseProcess.FAST_START_OPTIONS);
 
+    /** The variable with the key that {@link #api} sends. The server ignores it. */
+    public static final String CLIENT_KEY = "TEST_CLIENT_KEY";
+
     private final String name;
     private final Address address;
     private final Path directory;
@@ -203,8 +206,9 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
+    /** Returns a client, which sends the key in the node's {@link #CLIENT_KEY} variable, if any. */
     public Api api() {
-        return new Api(uri(), "");
+        return new Api(uri(), variables.getOrDefault(CLIENT_KEY, ""));
     }
 
     public String uri() {
