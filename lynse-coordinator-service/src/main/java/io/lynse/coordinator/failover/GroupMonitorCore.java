@@ -193,7 +193,11 @@ public final class GroupMonitorCore {
                 }
             }
             case Event.ReachedByPeer(String uri) -> {
-                if (lease.isPresent() && isBlockedBy(uri)) actions.add(new Action.StepDown(uri));
+                if (lease.isPresent() && isBlockedBy(uri)) {
+                    MonitoredMember member = Objects.requireNonNull(members.get(uri));
+                    member.onReachedByPeer(now);
+                    if (member.isReachedOnlyByPeers()) actions.add(new Action.StepDown(uri));
+                }
             }
         }
         decision = decide(group);

@@ -23,6 +23,9 @@ final class MonitoredMember {
     private final Map<String, Long> requesters = new LinkedHashMap<>();
     private long sentAtNanos;
     private long dueAtNanos;
+    // When another coordinator first reached the member during its current outage.
+    private @Nullable Long reachedByPeerAtNanos;
+    private boolean reachedOnlyByPeers;
 
     MonitoredMember(NodeBreaker breaker, long now) {
         this.breaker = breaker;
@@ -112,6 +115,18 @@ final class MonitoredMember {
         return satisfied;
     }
 
+    void onReachedByPeer(long now) {
+        if (reachedByPeerAtNanos == null) reachedByPeerAtNanos = now;
+    }
+
+    /**
+     * Returns whether a probe has failed that began after another coordinator reached the member.
+     * An earlier failure proves no partition, because the member may have just restarted.
+     */
+    boolean isReachedOnlyByPeers() {
+        return reachedOnlyByPeers;
+    }
+
     /** Discards the results from the previous epoch. */
     void beginEpoch() {
         last = null;
@@ -124,6 +139,9 @@ final class MonitoredMember {
         probing = false;
         outdated = false;
         breaker.record(observation.isAlive());
+        if (observation.isAlive()) reachedByPeerAtNanos = null;
+        reachedOnlyByPeers =
+                reachedByPeerAtNanos != null && sentAtNanos - reachedByPeerAtNanos >= 0;
         if (wasOutdated) return;
         last = observation;
         if (observation instanceof Observation.Reported reported) {

@@ -268,8 +268,10 @@ class GroupMonitorCoreTest {
         assertThat(failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER))
                 .contains(new Action.RequestPeerProbes(List.of(A.uri())));
         assertThat(tick(3901, LEADER)).as("at most once per interval").isEmpty();
-        assertThat(core.onEvent(new Event.ReachedByPeer(A.uri()), group, LEADER, at(3910)))
-                .contains(new Action.StepDown(A.uri()));
+        reachedByPeer(A, 3910);
+        tick(4000, LEADER);
+        probed(A, UNRESPONSIVE, 4900, LEADER);
+        assertThat(reachedByPeer(A, 4910)).contains(new Action.StepDown(A.uri()));
     }
 
     @Test
@@ -293,8 +295,10 @@ class GroupMonitorCoreTest {
         }
         assertThat(core.decision()).isEqualTo(new Keep(A));
         assertThat(actions).contains(new Action.RequestPeerProbes(List.of(B.uri())));
-        assertThat(core.onEvent(new Event.ReachedByPeer(B.uri()), group, LEADER, at(3910)))
-                .contains(new Action.StepDown(B.uri()));
+        reachedByPeer(B, 3910);
+        tick(4000, LEADER);
+        probed(B, UNRESPONSIVE, 4900, LEADER);
+        assertThat(reachedByPeer(B, 4910)).contains(new Action.StepDown(B.uri()));
     }
 
     @Test
@@ -306,8 +310,37 @@ class GroupMonitorCoreTest {
             assertThat(probed(B, UNRESPONSIVE, at + 900, LEADER))
                     .doesNotHaveAnyElementsOfTypes(Action.RequestPeerProbes.class);
         }
-        assertThat(core.onEvent(new Event.ReachedByPeer(B.uri()), group, LEADER, at(4910)))
-                .doesNotHaveAnyElementsOfTypes(Action.StepDown.class);
+        reachedByPeer(B, 4910);
+        tick(5000, LEADER);
+        probed(B, UNRESPONSIVE, 5900, LEADER);
+        assertThat(reachedByPeer(B, 5910)).doesNotHaveAnyElementsOfTypes(Action.StepDown.class);
+    }
+
+    @Test
+    void leaderStaysIfPeersAreOnlyTheFirstToReachARestartedPrimary() {
+        probeHealthy(core, LEADER);
+        failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER);
+        assertThat(tick(4000, LEADER)).contains(new Action.Probe(A));
+        var actions = new ArrayList<>(reachedByPeer(A, 4800));
+        // This probe began before the primary was back.
+        actions.addAll(probed(A, UNRESPONSIVE, 4900, LEADER));
+        actions.addAll(reachedByPeer(A, 4910));
+        actions.addAll(tick(5000, LEADER));
+        actions.addAll(probed(A, servingPrimary(), 5001, LEADER));
+
+        // The reports do not count for the next outage.
+        for (long at = 6000; at <= 8000; at += 1000) {
+            tick(at, LEADER);
+            probed(B, connectedReplica(), at + 1, LEADER);
+            probed(A, UNRESPONSIVE, at + 900, LEADER);
+        }
+        assertThat(core.isUnhealthy(A.uri())).isTrue();
+        actions.addAll(reachedByPeer(A, 8910));
+        assertThat(actions).doesNotHaveAnyElementsOfTypes(Action.StepDown.class);
+    }
+
+    private List<Action> reachedByPeer(MemberImage member, long millis) {
+        return core.onEvent(new Event.ReachedByPeer(member.uri()), group, LEADER, at(millis));
     }
 
     @Test
