@@ -48,6 +48,7 @@ final class QuorumMonitor implements AutoCloseable {
     private long adoptedValidNanos;
     // Consecutive failures. Only the monitor's thread uses this field.
     private final Map<NodeAddress, Long> failedPolls = new HashMap<>();
+    private final QuorumOutage outage = new QuorumOutage(); // Only the monitor's thread uses it.
 
     /**
      * Starts polling.
@@ -169,11 +170,16 @@ final class QuorumMonitor implements AutoCloseable {
         if (!now.hasSameOwners(before)) {
             log.atWarn().addKeyValue("owners", now.addresses()).log("metadata owners changed");
         }
-        if (before.hasQuorum() && !now.hasQuorum()) {
-            log.atError().addKeyValue("reason", now.noQuorumMessage()).log("metadata quorum lost");
-        }
-        if (!before.hasQuorum() && now.hasQuorum()) {
-            log.atInfo().addKeyValue("owners", now.addresses()).log("metadata quorum restored");
+        switch (outage.observe(now.hasQuorum(), System.nanoTime())) {
+            case LOST ->
+                    log.atError()
+                            .addKeyValue("reason", now.noQuorumMessage())
+                            .log("metadata quorum lost");
+            case RESTORED ->
+                    log.atInfo()
+                            .addKeyValue("owners", now.addresses())
+                            .log("metadata quorum restored");
+            case NONE -> {}
         }
         failedPolls.keySet().retainAll(now.addresses());
         for (QuorumHealth.Owner owner : now.owners()) {
