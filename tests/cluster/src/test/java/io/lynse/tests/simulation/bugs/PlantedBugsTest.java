@@ -29,8 +29,7 @@ class PlantedBugsTest {
                     arguments("applyBeforeCommit", 1, "only committed entries are applied"),
                     arguments("truncateByLsn", 4, "applied prefixes agree"),
                     arguments("wipeKeepsId", 1, "all replicas rejoin the in-sync set"),
-                    arguments(
-                            "bindKeepsState", 30, "in-sync members have every acknowledged write"),
+                    arguments("bindKeepsState", 9, "in-sync members have every acknowledged write"),
                     arguments("resumeEpoch", 21, "a restarted sole member is promoted again"),
                     arguments("noVersion", 43, "in-sync members have every acknowledged write"),
                     arguments(
@@ -39,7 +38,7 @@ class PlantedBugsTest {
                             "in-sync members have every acknowledged write"),
                     arguments("commitLsnUnmatched", 4, "applied prefixes agree"),
                     arguments("answerRetryFromLog", 1, "a retry returns the original result"),
-                    arguments("forgetWriteId", 77, "a retry returns the original result"),
+                    arguments("forgetWriteId", 351, "a retry returns the original result"),
                     arguments("readBeforeInherited", 18, "a read sees every acknowledged write"),
                     arguments("noEpochCheck", 8, "in-sync members have every acknowledged write"),
                     arguments(
@@ -48,20 +47,20 @@ class PlantedBugsTest {
                             "in-sync members have every acknowledged write"),
                     arguments(
                             "levelByKnownCommit",
-                            4,
+                            114,
                             "in-sync members have every acknowledged write"),
                     arguments("truncatePrimaryEnd", 3787, "applied prefixes agree"),
-                    arguments("lateTruncate", 100, "in-sync members have every acknowledged write"),
+                    arguments("lateTruncate", 933, "in-sync members have every acknowledged write"),
                     arguments(
                             "ackUnreconciled", 1, "in-sync members have every acknowledged write"),
-                    arguments("ackWithoutId", 259, "in-sync members have every acknowledged write"),
+                    arguments("ackWithoutId", 111, "in-sync members have every acknowledged write"),
                     arguments(
                             "serveBeforeAdopting",
                             10,
                             "in-sync members have every acknowledged write"),
                     arguments(
                             "countMetadataSet", 1, "in-sync members have every acknowledged write"),
-                    arguments("takeoverWithoutCount", 13, "at most one coordinator is the leader"),
+                    arguments("takeoverWithoutCount", 1, "at most one coordinator is the leader"),
                     arguments("noMargin", 47, "at most one coordinator is the leader"),
                     arguments("countFromReply", 23, "at most one coordinator is the leader"),
                     arguments("noFence", 68, "no command of an earlier lease is accepted"),
@@ -70,10 +69,10 @@ class PlantedBugsTest {
                     arguments("breakerNeverOpens", 1, "an unresponsive primary is replaced"),
                     arguments("neverGiveUp", 6, "all replicas rejoin the in-sync set"),
                     arguments("retryUnderNewId", 1, "a write is applied at most once"),
-                    arguments("unknownMadeDefinite", 1, "a rejected write is never committed"),
+                    arguments("unknownMadeDefinite", 6, "a rejected write is never committed"),
                     arguments(
                             "installOldFiles",
-                            646,
+                            811,
                             "in-sync members have every acknowledged write"),
                     arguments("belowMinimum", 6, "a commit needs min_active_members"),
                     arguments("waitForNobody", 1, "all replicas rejoin the in-sync set"),
@@ -87,12 +86,12 @@ class PlantedBugsTest {
                     arguments("cutInDoubtTail", 1, "in-sync members have every acknowledged write"),
                     arguments("timeoutIsRefusal", 141, "a rejected write is never committed"),
                     arguments("deposedLeadsOn", 1, "all replicas rejoin the in-sync set"),
-                    arguments("sumAtAnotherLsn", 8, "only corrupt data is marked for rebuild"),
+                    arguments("sumAtAnotherLsn", 1, "only corrupt data is marked for rebuild"),
                     arguments("neverCompared", 6, "divergence is detected in time"),
                     arguments("primaryIsRight", 7, "only corrupt data is marked for rebuild"),
                     arguments(
                             "corruptStaysActive",
-                            6,
+                            2,
                             "in-sync members have every acknowledged write"),
                     arguments("corruptionUnreported", 6, "all replicas rejoin the in-sync set"),
                     arguments(
@@ -103,7 +102,8 @@ class PlantedBugsTest {
                     arguments("promoteCorrupt", 1, "a corrupt replica is not promoted"),
                     arguments("corruptPrimaryStays", 223, "all replicas rejoin the in-sync set"),
                     arguments("copyTakesPlace", 5, "all replicas rejoin the in-sync set"),
-                    arguments("trustOldDisk", 83, "a disk that lost committed entries is detected"),
+                    arguments(
+                            "trustOldDisk", 125, "a disk that lost committed entries is detected"),
                     arguments("retryForce", 71, "in-sync members have every acknowledged write"),
                     arguments("leaseByWallClock", 15, "at most one coordinator is the leader"),
                     arguments("partIsWhole", 1, "a partial write is always reported"),
