@@ -37,6 +37,14 @@ class MembershipSimulationPropertyTest {
                 .isThrownBy(() -> MembershipSimulation.run(1199504488, new MembershipBug(), false));
     }
 
+    /** In this seed, a member is placed beside an empty member of a group of unknown size. */
+    @Test
+    void aGroupOfUnknownSizeOverfillsNoDisk() {
+        assertThatNoException()
+                .isThrownBy(
+                        () -> MembershipSimulation.run(2897155709L, new MembershipBug(), false));
+    }
+
     @Test
     void runIsDeterministic() {
         assertThat(hash(1)).isEqualTo(hash(1)).isNotEqualTo(hash(2));

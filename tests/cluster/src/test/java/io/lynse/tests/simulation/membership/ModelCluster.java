@@ -162,7 +162,8 @@ final class ModelCluster {
     private void execute(PlacementAction action) {
         switch (action) {
             case PlacementAction.Place(var group, String host, long version) -> {
-                if (propose(new Command.PlaceReplica(group, host, version))) checkSpace(host);
+                if (propose(new Command.PlaceReplica(group, host, version)))
+                    checkSpace(host, group);
             }
             case PlacementAction.Retire(var group, String uri, long version) ->
                     propose(new Command.RetireReplica(group, uri, version));
@@ -185,15 +186,29 @@ final class ModelCluster {
     }
 
     /** Checks a host that has just got a member. The report of a stopped host can be outdated. */
-    private void checkSpace(String name) {
+    private void checkSpace(String name, ShardGroupId placed) {
         ModelHost host = simulation.respondingAt(ModelHost.addressOf(name));
         if (host == null || !equals(host.directory.cluster)) return;
-        long pending = groups.pendingBytes(host);
+        long pending =
+                groups.pendingBytes(
+                        host, group -> group.id().equals(placed) || hasReportedSize(group));
         if (!host.disk.watermarks.fits(host.disk.freeBytes(), pending)) {
             throw new Violation(
                     "a member is placed only where it fits",
                     "%s must copy %d bytes, and has %d free"
                             .formatted(name, pending, host.disk.freeBytes()));
         }
+    }
+
+    /**
+     * A new leader cannot learn the size of a group whose in-sync members are all down. That must
+     * not stop the repair of other groups. The disk budget refuses a copy that no longer fits.
+     */
+    private boolean hasReportedSize(ShardGroupImage group) {
+        PlacementView view = view();
+        return view.members(group).stream()
+                .anyMatch(
+                        member ->
+                                member.inSync() && view.disks().containsKey(member.host().name()));
     }
 }

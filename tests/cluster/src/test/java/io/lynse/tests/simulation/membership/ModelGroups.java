@@ -44,10 +44,11 @@ final class ModelGroups {
         return sizes.getOrDefault(group, 0L);
     }
 
-    /** Returns the bytes that the members placed on a host have still to copy. */
-    long pendingBytes(ModelHost host) {
+    /** Returns the bytes that a host's members of the selected groups have still to copy. */
+    long pendingBytes(ModelHost host, Predicate<ShardGroupImage> selected) {
         long pending = 0;
         for (ShardGroupImage group : groups()) {
+            if (!selected.test(group)) continue;
             for (MemberImage member : group.members()) {
                 if (!host.equals(hostOf(member))) continue;
                 Replica replica = stored(member);
