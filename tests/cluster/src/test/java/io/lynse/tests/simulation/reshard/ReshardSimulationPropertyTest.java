@@ -27,7 +27,8 @@ class ReshardSimulationPropertyTest {
         "400, a load replaces a resharding whose switch is not uploaded",
         "752, an incomplete shard has a key that its source has removed",
         "1502, a group falls back to an abandoned switch",
-        "1641, a repair meets the shard of an abandoned load"
+        "1641, a repair meets the shard of an abandoned load",
+        "2897155768, a collection is dropped during a load and created again"
     })
     void aRareRestoreKeepsItsPromises(long seed, String state) {
         assertThat(ReshardSimulation.run(seed, new ReshardBug(), false).counts())

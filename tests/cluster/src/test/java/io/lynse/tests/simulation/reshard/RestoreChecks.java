@@ -203,6 +203,18 @@ final class RestoreChecks {
 
     /** A restore of a collection that was dropped since is outside this simulation. */
     private boolean exists(CollectionImage stored) {
-        return cluster.collection() != null && history().continues(oracle.history(stored.origin()));
+        return !wasDropped(stored) && history().continues(oracle.history(stored.origin()));
+    }
+
+    /**
+     * Compares generations, because a restore that completes a load allocates its own origin. A
+     * collection that was created after the drop can have the same one.
+     */
+    private boolean wasDropped(CollectionImage stored) {
+        return versions.stream()
+                .anyMatch(
+                        image ->
+                                image.nextCollectionId() > stored.id().value()
+                                        && image.collection(ModelCluster.NAME) == null);
     }
 }
