@@ -580,6 +580,20 @@
         <skipTests>true</skipTests>
       </properties>
     </profile>
+    <!-- Runs only the test of expensive requests. See tests/cluster. -->
+    <profile>
+      <id>overload</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <!-- Runs only the restore oracle. See tests/cluster. -->
+    <profile>
+      <id>restores</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
     <!-- Runs only the tests that alerts fire and resolve. See tests/cluster. -->
     <profile>
       <id>alerts</id>
