@@ -15,6 +15,7 @@ import io.lynse.coordinator.admin.SwitchoverService;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterBackend;
 import io.lynse.coordinator.failover.CoordinatorPeers;
@@ -286,6 +287,7 @@ public class CoordinatorNode {
             ClusterHealth health,
             FormatGate gate,
             ImageUploader images,
+            SwitchGate switches,
             HttpApiSettings api,
             HybridClock clock) {
         var catalog = new CatalogLookup(authority);
@@ -297,6 +299,7 @@ public class CoordinatorNode {
                         commands,
                         catalog,
                         groups,
+                        switches,
                         alarms,
                         gate,
                         health::outdatedMetadataReason,
@@ -419,8 +422,9 @@ public class CoordinatorNode {
             MetadataAuthority authority,
             LeaseElector lease,
             GroupCalls groups,
-            ImageUploader images) {
-        return new ClusterBackupSource(authority, lease, groups, images);
+            ImageUploader images,
+            SwitchGate switches) {
+        return new ClusterBackupSource(authority, lease, groups, images, switches);
     }
 
     @Bean

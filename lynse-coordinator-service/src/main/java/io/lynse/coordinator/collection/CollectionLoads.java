@@ -43,6 +43,7 @@ public final class CollectionLoads {
     private final LeaderCommands commands;
     private final GroupCalls groups;
     private final SchemaCalls schema;
+    private final SwitchGate switches;
     private final @Nullable Consumer<Deadline> storeImage;
 
     CollectionLoads(
@@ -50,11 +51,13 @@ public final class CollectionLoads {
             LeaderCommands commands,
             GroupCalls groups,
             SchemaCalls schema,
+            SwitchGate switches,
             @Nullable Consumer<Deadline> storeImage) {
         this.authority = authority;
         this.commands = commands;
         this.groups = groups;
         this.schema = schema;
+        this.switches = switches;
         this.storeImage = storeImage;
     }
 
@@ -75,6 +78,7 @@ public final class CollectionLoads {
         if (hidden.isPresent()) {
             setAccess(hidden.get().generation(), CollectionAccess.LOADED, deadline);
             upload(hidden.get());
+            switches.awaitOpen(() -> true);
         }
         commit(change, Deadline.after(CALL_TIMEOUT));
     }

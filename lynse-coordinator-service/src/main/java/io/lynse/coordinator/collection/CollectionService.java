@@ -95,6 +95,7 @@ public final class CollectionService {
             LeaderCommands commands,
             CatalogLookup catalog,
             GroupCalls groups,
+            SwitchGate switches,
             FailureReports failureReports,
             FormatGate gate,
             Function<ClusterImage, Optional<String>> outdatedReason,
@@ -108,7 +109,7 @@ public final class CollectionService {
         this.gate = gate;
         this.schema = new SchemaCalls(groups, failureReports);
         this.writeIds = writeIds;
-        this.loads = new CollectionLoads(authority, commands, groups, schema, storeImage);
+        this.loads = new CollectionLoads(authority, commands, groups, schema, switches, storeImage);
     }
 
     public CollectionLoads loads() {

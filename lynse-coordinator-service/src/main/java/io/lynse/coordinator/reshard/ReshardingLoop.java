@@ -1,5 +1,6 @@
 package io.lynse.coordinator.reshard;
 
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.reshard.ReshardingRun.Progress;
@@ -62,16 +63,21 @@ public final class ReshardingLoop implements AutoCloseable {
     private final MetadataAuthority authority;
     private final Leadership leadership;
     private final StepExecutor executor;
+    private final SwitchGate switches;
     private final PeriodicTask task = new PeriodicTask("lynse-reshard", INTERVAL, this::startRuns);
 
     /** By the id of the target, which differs between two reshardings of a collection. */
     private final Map<CollectionId, Job> jobs = new ConcurrentHashMap<>();
 
     public ReshardingLoop(
-            MetadataAuthority authority, Leadership leadership, StepExecutor executor) {
+            MetadataAuthority authority,
+            Leadership leadership,
+            StepExecutor executor,
+            SwitchGate switches) {
         this.authority = authority;
         this.leadership = leadership;
         this.executor = executor;
+        this.switches = switches;
     }
 
     public void start() {
@@ -206,6 +212,9 @@ public final class ReshardingLoop implements AutoCloseable {
                     backedOff = true;
                     waitWhile(backoff(), wanted);
                 }
+                // The catch-up then copies the writes of the wait, so the seal stays short.
+                if (progress.stage() == Stage.INDEXING && step instanceof Step.ReadChecksums)
+                    switches.awaitOpen(wanted);
                 // The writes to a generation that a load has replaced need no deduplication.
                 if (step instanceof Step.AwaitGracePeriod
                         && !collection.keepsReplacedGeneration()) {

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.upload;
 
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
@@ -26,16 +27,19 @@ public final class ClusterBackupSource implements BackupSource {
     private final Leadership leadership;
     private final GroupCalls groups;
     private final ImageUploader images;
+    private final SwitchGate switches;
 
     public ClusterBackupSource(
             MetadataAuthority authority,
             Leadership leadership,
             GroupCalls groups,
-            ImageUploader images) {
+            ImageUploader images,
+            SwitchGate switches) {
         this.authority = authority;
         this.leadership = leadership;
         this.groups = groups;
         this.images = images;
+        this.switches = switches;
     }
 
     @Override
@@ -56,10 +60,19 @@ public final class ClusterBackupSource implements BackupSource {
     /**
      * The image is taken after the manifests, so that its id counters are above every stored row. A
      * group that is added in the meantime causes another round. So does the switch of a resharding,
-     * because earlier manifests can lack the rows of the new generation.
+     * because earlier manifests can lack the rows of the new generation. Further switches then
+     * wait, so that the rounds end.
      */
     @Override
     public UploadedState upload(Deadline deadline, Consumer<String> progress) {
+        try {
+            return uploadInRounds(deadline, progress);
+        } finally {
+            switches.unblock();
+        }
+    }
+
+    private UploadedState uploadInRounds(Deadline deadline, Consumer<String> progress) {
         var keys = new LinkedHashMap<ShardGroupId, String>();
         ClusterImage before = authority.confirmedImage(deadline.atMost(METADATA_TIMEOUT));
         List<ShardGroupId> pending = List.copyOf(before.groups().keySet());
@@ -68,7 +81,10 @@ public final class ClusterBackupSource implements BackupSource {
             for (int i = 0; i < pending.size(); i++) keys.put(pending.get(i), uploaded.get(i));
             StoredImage image = images.storeNow(deadline.atMost(METADATA_TIMEOUT));
             ClusterImage after = authority.image();
-            if (ReshardingRules.hasSwitched(before, after)) keys.clear();
+            if (ReshardingRules.hasSwitched(before, after)) {
+                keys.clear();
+                switches.block();
+            }
             before = after;
             pending = image.groups().stream().filter(group -> !keys.containsKey(group)).toList();
             if (pending.isEmpty()) return new UploadedState(image, List.copyOf(keys.values()));

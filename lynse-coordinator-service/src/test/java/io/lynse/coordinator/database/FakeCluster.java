@@ -6,6 +6,7 @@ import io.lynse.backend.Backend;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.failover.MonitorContext;
 import io.lynse.coordinator.failover.MonitorScheduler;
@@ -152,6 +153,7 @@ final class FakeCluster implements AutoCloseable {
                         new LeaderCommands(metadata, leadership),
                         catalog,
                         groupCalls,
+                        new SwitchGate(),
                         alarms,
                         gate,
                         health::outdatedMetadataReason,

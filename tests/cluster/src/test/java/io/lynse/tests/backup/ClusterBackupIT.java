@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.config.settings.ApiKeys;
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseException;
+import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.ImageWire;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
 import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.backup.BackupVerifier;
 import io.lynse.objectstore.layout.BucketReader;
@@ -30,6 +35,8 @@ import io.lynse.wire.v1.MetadataImage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 import java.io.IOException;
@@ -42,7 +49,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Two groups of one node each. */
@@ -77,6 +87,7 @@ class ClusterBackupIT {
         var properties = new HashMap<String, Object>(store);
         properties.put("server.port", ports.get(2));
         properties.put("server.address", "127.0.0.1");
+        properties.put("lynse.snapshot-root", directory.resolve("snapshots").toString());
         servers.add(Server.coordinator(settings, properties));
         var client = new BackupClient(servers.getLast().api());
         client.createCollection();
@@ -199,6 +210,65 @@ class ClusterBackupIT {
                 .satisfies(collection -> assertThat(collection.nextId()).isGreaterThan(9_000_000));
         assertThat(modificationTimes(copies.getFirst())).isEqualTo(before);
         assertThat(directory.resolve("scratch")).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void frequentSwitchesRepeatABackupOnlyOnce(boolean resharding) throws IOException {
+        Api api =
+                start(Map.of("lynse.store.directory", directory.resolve("store").toString())).api();
+        Map<String, ?> snapshot = Map.of("snapshot_path", "items");
+        api.call("/snapshot_collection", RequestBodies.merge(BackupClient.COLLECTION, snapshot));
+        for (int i = 1; i <= 2; i++)
+            api.callWithRetry(
+                    "/required_collection",
+                    RequestBodies.merge(numbered(i), Map.of("dim", 2, "shards", 1)));
+        String route = resharding ? "/cluster/reshard" : "/restore_collection";
+        Map<String, ?> options =
+                resharding
+                        ? Map.of("shards", 2, "force", true)
+                        : RequestBodies.merge(snapshot, Map.of("overwrite", true));
+        var context = servers.getLast().context();
+        SwitchGate gate = context.getBean(SwitchGate.class);
+        var rounds = new AtomicInteger();
+        var requests = new ArrayList<Future<?>>();
+
+        try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            Consumer<String> switchInEachRound =
+                    progress -> {
+                        if (!progress.contains(" 0 of ")) return;
+                        int round = rounds.incrementAndGet();
+                        assertThat(round).as("rounds of the backup").isLessThanOrEqualTo(2);
+                        requests.add(
+                                executor.submit(
+                                        () ->
+                                                api.call(
+                                                        route,
+                                                        RequestBodies.merge(
+                                                                numbered(round), options))));
+                        await().atMost(Server.TIMEOUT)
+                                .until(() -> hasSwitched(round) || gate.hasWaiters());
+                    };
+            var _ =
+                    context.getBean(BackupSource.class)
+                            .upload(Deadline.after(Server.TIMEOUT), switchInEachRound);
+        }
+
+        assertThat(requests)
+                .extracting(Future::state)
+                .containsExactly(Future.State.SUCCESS, Future.State.SUCCESS);
+        await("the delayed switch").atMost(Server.TIMEOUT).until(() -> hasSwitched(2));
+    }
+
+    private static Map<String, ?> numbered(int number) {
+        return Map.of("database_name", "shop", "collection_name", "c" + number);
+    }
+
+    private boolean hasSwitched(int number) {
+        ClusterImage image = servers.getLast().context().getBean(MetadataAuthority.class).image();
+        var collection =
+                Objects.requireNonNull(image.collection(new CollectionName("shop", "c" + number)));
+        return !collection.id().equals(collection.origin());
     }
 
     private static ClusterImage image(StoredBackup backup) throws IOException {

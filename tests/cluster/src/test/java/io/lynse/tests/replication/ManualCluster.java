@@ -4,6 +4,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.lynse.backend.Backend;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.database.ClusterBackend;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -153,6 +154,7 @@ final class ManualCluster implements AutoCloseable {
                         new LeaderCommands(metadata, new AlwaysLeader()),
                         catalog,
                         groups,
+                        new SwitchGate(),
                         reports,
                         gate,
                         _ -> Optional.empty(),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.reshard.GenerationCalls;
 import io.lynse.coordinator.reshard.GenerationPart;
@@ -139,7 +140,7 @@ class ReshardingFailuresIT {
                         cluster.leader.groups(),
                         broken,
                         images);
-        try (var loop = new ReshardingLoop(metadata, leadership, executor)) {
+        try (var loop = new ReshardingLoop(metadata, leadership, executor, new SwitchGate())) {
             loop.start();
             await().atMost(TIMEOUT)
                     .until(() -> loop.status(collection.origin()).orElseThrow().failures() > 0);
