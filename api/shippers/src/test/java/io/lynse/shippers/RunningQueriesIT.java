@@ -19,6 +19,13 @@ import io.lynse.loki.LokiRoutes;
 import io.lynse.model.Deadline;
 import io.lynse.query.budget.QueryBudget;
 
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +91,18 @@ class RunningQueriesIT {
 
     private volatile CompletableFuture<Boolean> shardResumes = new CompletableFuture<>();
 
+    /** Keeps a request with the header {@code X-Pause} in service after its response is sent. */
+    static class PauseAfterResponse implements Filter {
+        final CompletableFuture<Boolean> resumes = new CompletableFuture<>();
+
+        @Override
+        public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            chain.doFilter(request, response);
+            if (((HttpServletRequest) request).getHeader("X-Pause") != null) resumes.join();
+        }
+    }
+
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         server =
@@ -98,7 +117,8 @@ class RunningQueriesIT {
                                 "lynse.http.api-keys-file",
                                 Files.writeString(directory.resolve("keys"), KEYS).toString()),
                         ShipperRoutes.class,
-                        LokiRoutes.class);
+                        LokiRoutes.class,
+                        PauseAfterResponse.class);
         data(send("ops", "POST", "/api/v1/ingest", "[{\"event\":\"x\"}]"));
         var appender =
                 new AppenderBase<ILoggingEvent>() {
@@ -232,6 +252,28 @@ class RunningQueriesIT {
         }
 
         assertThat(slowEntry(id)).containsEntry("outcome", "disconnected");
+    }
+
+    @Test
+    void aDisconnectAfterTheResponseKeepsTheOutcome() throws IOException {
+        server.streams.onRequest =
+                _ -> {
+                    throw QueryBudget.exceeded("1 byte");
+                };
+        JsonNode query;
+        try {
+            try (Socket client =
+                    connect("heavy", "GET " + QUERY + " HTTP/1.1\r\nX-Pause: 1\r\n\r\n")) {
+                assertThat(new String(client.getInputStream().readNBytes(12), UTF_8))
+                        .isEqualTo("HTTP/1.1 400");
+            }
+            query = awaitDescribedQuery();
+            awaitAge(query.get("age_ms").asLong() + 1000);
+        } finally {
+            server.http.bean(PauseAfterResponse.class).resumes.complete(true);
+        }
+
+        assertThat(slowEntry(query.get("id").asString())).containsEntry("outcome", "failed");
     }
 
     @Test

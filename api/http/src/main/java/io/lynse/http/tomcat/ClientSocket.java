@@ -44,7 +44,7 @@ public final class ClientSocket {
     public static BooleanSupplier disconnectCheck(ServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof ClientSocket client) {
             // The request's thread reads from the socket until the end of the body.
-            return () -> client.request.isFinished() && client.hasEnded();
+            return () -> client.request.isFinished() && client.hasEnded() && !client.hasResponded();
         }
         if (request.getServletConnection() instanceof Http2Connection connection) {
             int stream = Integer.parseInt(request.getProtocolRequestId());
@@ -76,6 +76,15 @@ public final class ClientSocket {
         } catch (IOException closed) {
             return true;
         }
+    }
+
+    /**
+     * A client can read a response of known length, and leave, before the request's thread returns.
+     * If it leaves earlier, the remaining writes fail.
+     */
+    private boolean hasResponded() {
+        return request.getResponse().isCommitted()
+                && request.getResponse().getContentLengthLong() >= 0;
     }
 
     /** Closes the connection, and makes a blocked write fail. Any thread may call this method. */
