@@ -212,7 +212,7 @@ public final class ReshardingLoop implements AutoCloseable {
                     backedOff = true;
                     waitWhile(backoff(), wanted);
                 }
-                // The catch-up then copies the writes of the wait, so the seal stays short.
+                // Waiting for a backup before the catch-up keeps the seal short.
                 if (progress.stage() == Stage.INDEXING && step instanceof Step.ReadChecksums)
                     switches.awaitOpen(wanted);
                 // The writes to a generation that a load has replaced need no deduplication.
