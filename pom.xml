@@ -115,7 +115,8 @@
     <!-- These defaults select the first test tier. The profiles below select the others: see CONTRIBUTING.md. -->
     <lynse.test.excluded>long</lynse.test.excluded> <!-- Tags to skip, or "none". -->
     <lynse.test.classes>**/*Test.java</lynse.test.classes>
-    <lynse.it.classes>**/*IT.java, **/*E2E.java</lynse.it.classes>
+    <!-- Each smoke IT is named, because every module with a matching class starts a JVM to read its tags. -->
+    <lynse.it.classes>**/TaskGroupIT.java, **/*E2E.java</lynse.it.classes>
     <lynse.it.tags>smoke</lynse.it.tags> <!-- A JUnit tag expression. -->
     <!-- These classes run in the second tier, although their names select another one. -->
     <lynse.second-tier.classes>**/PlantedBugsTest.java, **/EachLayoutE2E.java, **/EngineModelPropertyTest.java, **/ReplicatedLogPropertyTest.java, **/LiveCopyPropertyTest.java, **/OldViewsPropertyTest.java, **/ArchitectureTest.java</lynse.second-tier.classes>

@@ -74,6 +74,24 @@ class TiersTest {
     }
 
     @Test
+    void theFirstTierNamesEverySmokeIntegrationTest() throws IOException {
+        String pom = Files.readString(Repository.root().resolve("pom.xml"));
+        var defaults = Pattern.compile("<lynse.it.classes>(.*)<").matcher(pom);
+        assertThat(defaults.find()).isTrue();
+        var expected = new ArrayList<>(List.of("**/*E2E.java"));
+        for (TestClass type : TestClass.ofRepository()) {
+            if (type.name().endsWith("IT")
+                    && type.methods().stream().anyMatch(test -> test.tags().contains("smoke"))) {
+                expected.add("**/" + type.name() + ".java");
+            }
+        }
+
+        assertThat(defaults.group(1).split(", ", -1))
+                .as("lynse.it.classes in pom.xml")
+                .containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
     void onlyFewTestsAreLongAndEachStatesItsReason() throws IOException {
         List<TestClass> classes = TestClass.ofRepository();
 

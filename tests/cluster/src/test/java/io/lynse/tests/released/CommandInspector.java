@@ -65,6 +65,7 @@ final class CommandInspector {
      */
     static List<String> sources(Class<?> command, Path directory) throws IOException {
         var lines = new ArrayList<String>();
+        CommandSpec defaults = parse(command, List.of(), Map.of());
         for (OptionSpec option : spec(command).options()) {
             if (option.usageHelp()
                     || option.versionHelp()
@@ -79,14 +80,16 @@ final class CommandInspector {
                                 directory.resolve("config.json"),
                                 "{\"" + key + "\": \"" + value + "\"}");
                 List<String> arguments = List.of("--config", file.toString());
-                if (sets(command, flag, arguments, Map.of())) lines.add(key + " sets " + flag);
+                CommandSpec parsed = parse(command, arguments, Map.of());
+                if (differs(flag, defaults, parsed)) lines.add(key + " sets " + flag);
             }
             Env variables =
                     option.userObject() instanceof Field field
                             ? field.getAnnotation(Env.class)
                             : null;
             for (String variable : variables == null ? new String[0] : variables.value()) {
-                if (sets(command, option.longestName(), List.of(), Map.of(variable, value))) {
+                CommandSpec parsed = parse(command, List.of(), Map.of(variable, value));
+                if (differs(option.longestName(), defaults, parsed)) {
                     lines.add("$" + variable + " sets " + option.longestName());
                 }
             }
@@ -103,19 +106,17 @@ final class CommandInspector {
         return String.valueOf(!Boolean.parseBoolean(option.defaultValue()));
     }
 
-    private static boolean sets(
-            Class<?> command, String flag, List<String> arguments, Map<String, String> variables) {
-        return !Objects.equals(
-                parsed(command, flag, List.of(), Map.of()),
-                parsed(command, flag, arguments, variables));
+    private static boolean differs(String flag, CommandSpec first, CommandSpec second) {
+        return !Objects.toString(first.findOption(flag).getValue())
+                .equals(Objects.toString(second.findOption(flag).getValue()));
     }
 
-    private static String parsed(
-            Class<?> command, String flag, List<String> arguments, Map<String, String> variables) {
+    private static CommandSpec parse(
+            Class<?> command, List<String> arguments, Map<String, String> variables) {
         Callable<Integer> doNothing = () -> 0;
         CommandSpec parser =
                 CommandSpec.wrapWithoutInspection(doNothing).addMixin("command", spec(command));
         ServeCommand.run(parser, new ServeOptions(), arguments, variables);
-        return Objects.toString(parser.findOption(flag).getValue());
+        return parser;
     }
 }
