@@ -94,7 +94,7 @@ final class PendingWrite implements Payload {
         if (original == null) {
             fail(
                     new LynseError.OutcomeUnknown(
-                            "The write was applied, but its result is no longer cached"));
+                            "The result of an earlier attempt of this write is not cached"));
         } else {
             original.whenComplete(this::complete);
         }

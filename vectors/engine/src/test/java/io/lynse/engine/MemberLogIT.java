@@ -113,6 +113,18 @@ class MemberLogIT {
     }
 
     @Test
+    void notifiesListenerBeforeTheWriterCanRetry() {
+        CompletableFuture<ApplyResult> result = append(rows(new CollectionId(99), 1));
+        var doneAtNotification = new CompletableFuture<Boolean>();
+        log.setAppliedListener((_, _, _) -> doneAtNotification.complete(result.isDone()));
+        log.sync(log.lastLsn()).join();
+        log.commitUpTo(log.lastLsn());
+
+        assertThat(doneAtNotification).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(false);
+        assertThat(result.join().result()).isInstanceOf(ApplyResult.Rejected.class);
+    }
+
+    @Test
     void notifiesListenerOfReplicatedEntries() {
         ParsedEntry entry = rows(collection, 1);
         log.append(

@@ -294,9 +294,11 @@ public final class ApplyThread implements DurabilityListener {
         try {
             ApplyResult applied = applier.apply(entry.lsn(), entry.decoded());
             listener.applied(entry.decoded().entry(), entry.bytes());
-            submitted.complete(entry, applied);
+            // The protocol is notified before the writer. Otherwise it could attach the retry of
+            // a rejected write to this entry, instead of appending it again.
             appliedListener.applied(
                     entry.lsn(), entry.decoded().writeId(), CachedResult.isFinal(applied.result()));
+            submitted.complete(entry, applied);
         } catch (CollectionUnavailableException unavailable) {
             // The entry is in the log and is applied when the collection is reopened.
             submitted.fail(
