@@ -234,14 +234,7 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-incubating</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne ${lynse.errorprone.warnings} -XepExcludedPaths:.*/target/generated-.* -Xep:RemoveUnusedImports:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <!--
@@ -251,7 +244,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
             <id>list-sources</id>
@@ -427,7 +419,59 @@
         <lynse.format.skip>false</lynse.format.skip>
       </properties>
     </profile>
-    <!-- Also reports Error Prone's warnings. .ci/full builds with it. -->
+    <!-- Adds Error Prone and NullAway here, the AOT caches in lynse-node, and the archive in tools/release. -->
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${lynse.errorprone.warnings} -XepExcludedPaths:.*/target/generated-.* -Xep:RemoveUnusedImports:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <!-- The compiler would skip classes that a build without this profile has compiled, and leave them unchecked. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <delete>
+                      <fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class">
+                        <depend targetdir="${project.build.directory}"><mergemapper to="checked"/></depend>
+                      </fileset>
+                    </delete>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mark-classes-checked</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target><touch file="${project.build.directory}/checked" verbose="false"/></target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- With the profile "full", also reports Error Prone's warnings. .ci/full builds with it. -->
     <profile>
       <id>warnings</id>
       <properties>
@@ -435,16 +479,13 @@
       </properties>
     </profile>
     <!--
-      "mvn -Pquick package" builds only the runnable jars: no Error Prone, no tests and no AOT caches. The classes go to
-      target/quick, so that other builds never mistake them for checked classes. The test goals are unbound, because
-      even a skipped goal downloads the test libraries.
+      "mvn -Pquick package" builds only the runnable jars. The classes go to target/quick, so that the other builds keep
+      theirs. The test goals are unbound, because even a skipped goal downloads the test libraries.
     -->
     <profile>
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <maven.antrun.skip>true</maven.antrun.skip>
-        <cyclonedx.skip>true</cyclonedx.skip>
       </properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>
@@ -457,7 +498,6 @@
               <proc>none</proc>
               <showWarnings>false</showWarnings>
               <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
             <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
           </plugin>
@@ -534,7 +574,6 @@
         <maven.main.skip>true</maven.main.skip>
         <spring-boot.repackage.skip>true</spring-boot.repackage.skip>
         <maven.antrun.skip>true</maven.antrun.skip>
-        <cyclonedx.skip>true</cyclonedx.skip>
       </properties>
       <build>
         <plugins>

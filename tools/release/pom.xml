@@ -19,47 +19,52 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <!-- Spring Boot's parent defines this execution, which would also list the test modules. -->
-          <execution><id>default</id><phase>none</phase></execution>
-          <execution>
-            <id>sbom</id>
-            <phase>prepare-package</phase>
-            <goals><goal>makeBom</goal></goals>
-            <configuration>
-              <projectType>application</projectType>
-              <includeProvidedScope>false</includeProvidedScope>
-              <outputFormat>json</outputFormat>
-              <outputName>sbom.cdx</outputName>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target>
-                <ant dir="${project.basedir}" antfile="archive.xml" inheritAll="false">
-                  <property name="project.version" value="${project.version}"/>
-                  <property name="project.build.directory" value="${project.build.directory}"/>
-                </ant>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <!-- Spring Boot's parent defines this execution, which would also list the test modules. -->
+              <execution><id>default</id><phase>none</phase></execution>
+              <execution>
+                <id>sbom</id>
+                <phase>prepare-package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sbom.cdx</outputName>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archive</id>
+                <phase>package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <ant dir="${project.basedir}" antfile="archive.xml" inheritAll="false">
+                      <property name="project.version" value="${project.version}"/>
+                      <property name="project.build.directory" value="${project.build.directory}"/>
+                    </ant>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
