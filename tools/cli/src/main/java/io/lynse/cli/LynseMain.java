@@ -7,6 +7,7 @@ import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.dataset.DatasetException;
 import io.lynse.cli.demo.DemoCommand;
+import io.lynse.cli.demo.LoadSampleCommand;
 import io.lynse.cli.ingest.IngestCommand;
 import io.lynse.cli.query.DeleteEventsCommand;
 import io.lynse.cli.query.LookupCommand;
@@ -45,6 +46,7 @@ import java.util.Map;
             ServerHelpCommand.class,
             ServeHelpCommand.class,
             DemoCommand.class,
+            LoadSampleCommand.class,
             ImportCommand.class,
             ExportCommand.class,
             IngestCommand.class,

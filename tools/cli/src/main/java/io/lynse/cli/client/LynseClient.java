@@ -172,21 +172,6 @@ public final class LynseClient implements AutoCloseable {
         return call("/cluster/" + command, body).toString();
     }
 
-    /** Creates a database, dropping any existing database of that name. */
-    public void createDatabase(String database) {
-        callWithRetry(
-                "/create_database",
-                Map.of("database_name", database, "drop_if_exists", true),
-                HttpStatusException::isRetryableIfIdempotent);
-    }
-
-    /** Opens a collection, or creates it for vectors of this dimension. */
-    public void createCollection(Target target, int dim) {
-        Map<String, Object> body = requestBody(target);
-        body.put("dim", dim);
-        callWithRetry("/required_collection", body, HttpStatusException::isRetryableIfIdempotent);
-    }
-
     public long countRows(Target target) {
         return call("/collection_shape", requestBody(target)).path("shape").path(0).longValue();
     }

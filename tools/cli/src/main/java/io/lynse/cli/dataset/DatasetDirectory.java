@@ -92,6 +92,11 @@ public final class DatasetDirectory {
                 chunkRows);
     }
 
+    /** Opens the rows' metadata, which can have more fields than {@link #readRows} returns. */
+    public MetadataLines readMetadata() throws IOException {
+        return MetadataLines.open(directory.resolve("base.meta.jsonl.gz"));
+    }
+
     private static List<PackageText> readTexts(Path file) throws IOException {
         try (var lines = MetadataLines.open(file)) {
             var texts = new ArrayList<PackageText>();

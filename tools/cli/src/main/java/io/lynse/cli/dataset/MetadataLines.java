@@ -1,8 +1,12 @@
 package io.lynse.cli.dataset;
 
+import io.lynse.model.field.FieldFormatException;
+import io.lynse.model.field.Fields;
+
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -13,10 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 
 /** Reads a gzipped JSON Lines file, in which line i describes row i. */
-final class MetadataLines implements AutoCloseable {
+public final class MetadataLines implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -42,6 +47,26 @@ final class MetadataLines implements AutoCloseable {
 
     /** Returns the texts of the next row, or null at the end of the file. */
     @Nullable PackageText read() throws IOException {
+        JsonNode object = readObject();
+        if (object == null) return null;
+        return new PackageText(
+                text(object, "name"), text(object, "section"), text(object, "description"));
+    }
+
+    /** Returns every field of the next row except its id. The row must exist. */
+    public Fields readFields() throws IOException {
+        JsonNode object = readObject();
+        if (object == null) throw new DatasetException(file, "ends after " + next + " lines");
+        Map<String, Object> values = JSON.convertValue(object, new TypeReference<>() {});
+        values.remove("id");
+        try {
+            return Fields.of(values);
+        } catch (FieldFormatException invalid) {
+            throw new DatasetException(file, "line " + next + ": " + invalid.getMessage());
+        }
+    }
+
+    private @Nullable JsonNode readObject() throws IOException {
         String line = lines.readLine();
         if (line == null) return null;
         JsonNode object = parse(line);
@@ -58,8 +83,7 @@ final class MetadataLines implements AutoCloseable {
                             + row
                             + " (the row's number)");
         }
-        return new PackageText(
-                text(object, "name"), text(object, "section"), text(object, "description"));
+        return object;
     }
 
     private JsonNode parse(String line) {

@@ -24,7 +24,7 @@ import java.util.List;
  */
 final class Demo {
 
-    static final Target TARGET = new Target("demo", "packages");
+    static final Target TARGET = SampleCollections.NATIVE;
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -68,6 +68,7 @@ final class Demo {
             SearchBenchmark.Result trial =
                     new SearchBenchmark(client, TARGET, data.queries()).run();
             progress.done("Searched with all " + data.queries().count() + " queries, three times");
+            if (plan.qdrantPorts() != null) loadForQdrant(client);
             Files.writeString(
                     searchFile(),
                     LynseClient.searchBody(
@@ -127,6 +128,11 @@ final class Demo {
             out.printf(
                     "%nQdrant-compatible API: http://127.0.0.1:%d, and gRPC on port %d%n",
                     qdrant.http(), qdrant.grpc());
+            out.printf(
+                    "  curl -s http://127.0.0.1:%d/collections/packages/points/query"
+                            + " -H 'content-type: application/json'"
+                            + " -d '{\"query\": 1, \"limit\": 3, \"with_payload\": true}'%n",
+                    qdrant.http());
         }
         out.printf("%nOpen the console in a browser: %s/console/%n", uri);
         out.printf("Press Ctrl-C to stop the cluster and delete its data.%n");
@@ -185,11 +191,21 @@ final class Demo {
                         .formatted(all, (System.nanoTime() - start) / 1e9));
     }
 
+    private void loadForQdrant(LynseClient client) throws IOException {
+        progress.start("Loading the collection packages for Qdrant clients");
+        SampleCollections.createIfAbsent(client, SampleCollections.QDRANT, data.dim(), "float16");
+        if (!SampleCollections.isSample(client, SampleCollections.QDRANT)) {
+            progress.done("Skipped qdrant/packages: a client has created that collection");
+            return;
+        }
+        new Loader(client, SampleCollections.QDRANT).upsert(data);
+        progress.done("Loaded the collection packages for Qdrant clients");
+    }
+
     private double load(LynseClient client) throws IOException, InterruptedException {
         String step = "Loading %,d vectors of %d dimensions".formatted(data.rows(), data.dim());
         progress.start(step);
-        client.createDatabase(TARGET.database());
-        client.createCollection(TARGET, data.dim());
+        SampleCollections.createIfAbsent(client, TARGET, data.dim(), "float32");
         double rate =
                 new Loader(client, TARGET)
                         .load(

@@ -6,6 +6,7 @@ import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.dataset.DatasetDirectory;
 import io.lynse.cli.dataset.DatasetReader;
+import io.lynse.cli.dataset.MetadataLines;
 import io.lynse.cli.dataset.PackageText;
 import io.lynse.cli.dataset.RowChunk;
 import io.lynse.model.field.FieldWriter;
@@ -18,6 +19,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -75,6 +77,37 @@ final class Loader {
         return rows.get() * 1e9 / (System.nanoTime() - start);
     }
 
+    /** Inserts or replaces all rows with all their fields, over one connection. */
+    void upsert(DatasetDirectory dataset) throws IOException {
+        try (DatasetReader reader = dataset.readRows(BATCH_ROWS);
+                MetadataLines metadata = dataset.readMetadata()) {
+            for (RowChunk chunk = reader.read(); chunk != null; chunk = reader.read()) {
+                var records = new FieldWriter();
+                for (int i = 0; i < chunk.rows(); i++) records.present(metadata.readFields());
+                upsert(dataset.dim(), chunk, payload(chunk.rows(), records));
+            }
+        }
+    }
+
+    private void upsert(int dim, RowChunk chunk, ByteBuffer fields) {
+        String path =
+                String.format(
+                        Locale.ROOT,
+                        "/upsert_binary?%s&n_vectors=%d&vector_encoding=float16"
+                                + "&ids_encoding=range&ids_start=%d&return_ids=false",
+                        LynseClient.query(target, dim),
+                        chunk.rows(),
+                        chunk.firstId());
+        byte[] body =
+                ByteBuffer.allocate(chunk.vectors().length + fields.remaining())
+                        .put(chunk.vectors())
+                        .put(fields)
+                        .array();
+        Retry.get(
+                failure -> failure.isRetryableIfIdempotent() || failure.isBadGateway(),
+                () -> client.postBytes(path, body));
+    }
+
     private static @Nullable RowChunk next(DatasetReader reader) throws IOException {
         synchronized (reader) {
             return reader.read();
@@ -112,10 +145,14 @@ final class Loader {
             records.string(text.description());
             records.end(object, 3);
         }
+        return payload(texts.size(), records);
+    }
+
+    private static ByteBuffer payload(int rows, FieldWriter records) {
         return ByteBuffer.allocate(MAGIC.length + Integer.BYTES + records.size())
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(MAGIC)
-                .putInt(texts.size())
+                .putInt(rows)
                 .put(records.toBuffer())
                 .flip();
     }

@@ -1,7 +1,9 @@
 package io.lynse.cli.demo;
 
 import io.lynse.cli.CommandFailedException;
+import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
+import io.lynse.cli.client.Retry;
 import io.lynse.cli.ingest.BatchSender;
 import io.lynse.cli.query.ResultRows;
 import io.lynse.cli.query.TablePrinter;
@@ -16,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** Loads an hour of generated request logs that contain an outage, and finds it with queries. */
 final class LogDemo {
@@ -29,6 +32,7 @@ final class LogDemo {
                     "timeout | top 3 host",
                     "level=error | tail 2 | table _time, host, path, message");
 
+    private static final String SOURCE = "demo";
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> PATHS = List.of("/products", "/search", "/cart", "/checkout");
     private static final int HOSTS = 6;
@@ -37,15 +41,7 @@ final class LogDemo {
 
     static void run(LogsClient client, Progress progress, PrintStream out) {
         progress.start("Loading %,d generated log events".formatted(EVENTS));
-        byte[] lines = generate(Instant.now()).getBytes(StandardCharsets.UTF_8);
-        var sender =
-                new BatchSender(
-                        client, Map.of("X-Source", "demo"), RETRY_TIMEOUT, progress::update);
-        long accepted = sender.send(lines).accepted();
-        if (accepted != EVENTS) {
-            throw new CommandFailedException(
-                    "the cluster stored %d of %d log events".formatted(accepted, EVENTS));
-        }
+        load(client, progress::update);
         progress.done("Loaded %,d generated log events".formatted(EVENTS));
         for (String query : QUERIES) {
             ResultRows result = ResultRows.of(client.query(Map.of("q", query)).path("data"));
@@ -55,6 +51,30 @@ final class LogDemo {
             }
             out.printf("%n  %s%n%s", query, table.toString().indent(6));
         }
+    }
+
+    /** Stores the events of the hour before now. */
+    static void load(LogsClient client, Consumer<String> warnings) {
+        byte[] lines = generate(Instant.now()).getBytes(StandardCharsets.UTF_8);
+        var sender = new BatchSender(client, Map.of("X-Source", SOURCE), RETRY_TIMEOUT, warnings);
+        long accepted = sender.send(lines).accepted();
+        if (accepted != EVENTS) {
+            throw new CommandFailedException(
+                    "the cluster stored " + accepted + " of " + EVENTS + " log events");
+        }
+    }
+
+    /** Counts the stored sample events of any age. Fails if a shard group stays unavailable. */
+    static long countStored(LogsClient client, Consumer<String> warnings) {
+        return Retry.get(
+                        RETRY_TIMEOUT,
+                        failure ->
+                                failure instanceof LogRequestException request
+                                        && request.isTemporary(),
+                        warnings,
+                        () -> client.query(Map.of("q", "_source=" + SOURCE + " | stats count")))
+                .at("/data/rows/0/0")
+                .asLong(0);
     }
 
     /** Returns one JSON line for each second before {@code end}. */
