@@ -98,24 +98,11 @@ install_packages() {
   apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y "${missing[@]}"
 }
 
-find_jdk_25() {
-  local home
-  for home in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")" /usr/lib/jvm/*; do
-    if grep -Eqs '^JAVA_VERSION="25[."]' "$home/release"; then echo "$home"; return; fi
-  done
-  echo 'No JDK 25 found in JAVA_HOME, on the PATH or in /usr/lib/jvm. Install one, or set JAVA_HOME.' >&2
-  return 1
-}
-
-mvn_on_jdk_25() {
-  local jdk
-  jdk=$(find_jdk_25) || return
-  JAVA_HOME=$jdk mvn "$@"
-}
+find_jdk_25() { bin/lynse --jdk-home; }
 
 # Runs Maven on the output of an earlier build, with two test JVMs per module: many tests wait more than they compute.
 # To distribute test classes, Maven must load them, so it runs on JDK 25.
-mvn_prebuilt() { mvn_on_jdk_25 -Pprebuilt -Dlynse.test.forks="${LYNSE_TEST_FORKS:-2}" "$@"; }
+mvn_prebuilt() { ./mvnw -Pprebuilt -Dlynse.test.forks="${LYNSE_TEST_FORKS:-2}" "$@"; }
 
 # The build continues without the AOT caches, and the JVM ignores an unusable one. AOTMode=on makes that an error.
 check_aot_caches() {
@@ -139,14 +126,14 @@ delete_results() {
 # check_results OPTION...: if all failures are time-outs, runs their classes once more, one at a time.
 check_results() {
   local classes class
-  ! mvn --quiet failsafe:verify || return 0
+  ! ./mvnw --quiet failsafe:verify || return 0
   classes=$(.ci/reports.py timed-out "$results_since") && [ -n "$classes" ] || return 1
   mkdir -p target/flaky-reports
   for class in ${classes//,/ }; do
     find {*,*/*}/target/failsafe-reports -name "*$class.*" -exec cp {} target/flaky-reports \;
   done
   delete_results
-  LYNSE_TEST_FORKS=1 integration_tests "$@" --threads=1 -Dlynse.it.classes="$classes" && mvn --quiet failsafe:verify || return
+  LYNSE_TEST_FORKS=1 integration_tests "$@" --threads=1 -Dlynse.it.classes="$classes" && ./mvnw --quiet failsafe:verify || return
   flaky+=" ${classes//,/ }"
   [ -z "${GITHUB_ACTIONS:-}" ] || echo "::warning::Flaky test classes: $classes"
 }

@@ -77,7 +77,7 @@ def package(root: Path, version: str, out: Path, image_prefix: str, helm: str) -
         raise ReleaseError(f"the image prefix '{image_prefix}' is not a registry's host and a path, in lower case")
     archive = root / f"tools/release/target/lynse-{version}.tar.gz"
     if not archive.is_file():
-        raise ReleaseError(f"{archive} does not exist; run mvn -DskipTests package")
+        raise ReleaseError(f"{archive} does not exist; run ./mvnw -Pfull -DskipTests package")
     out.mkdir(parents=True)
     shutil.copy(archive, out)
     with tempfile.TemporaryDirectory() as work:

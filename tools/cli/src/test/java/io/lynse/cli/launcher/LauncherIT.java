@@ -73,6 +73,12 @@ class LauncherIT {
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.copy(Path.of("../../bin/jvm.options"), home.resolve("bin/jvm.options"));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
+        script(jdk.resolve("bin/javac"), "");
+        script(
+                home.resolve(".mvn/bootstrap.sh"),
+                Files.readString(Path.of("../../.mvn/bootstrap.sh")));
+        // Without checksums, nothing is downloaded. BootstrapIT tests the downloads.
+        Files.createFile(home.resolve(".mvn/checksums.txt"));
         for (String module : List.of(SHARD, COORDINATOR, NODE, CLI, BENCH)) {
             Files.createDirectories(folder(module).resolve("src/main/java"));
             Files.writeString(folder(module).resolve("src/main/java/A.java"), "class A {}");
@@ -728,7 +734,7 @@ class LauncherIT {
         RunResult result = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
         assertThat(result.code).isEqualTo(1);
         assertThat(result.err)
-                .contains(SHARD + "-app.jar is not built yet", "mvn -q -DskipTests package");
+                .contains(SHARD + "-app.jar is not built yet", "mvnw -q -DskipTests package");
         assertThat(
                         run(
                                         home.resolve("bin/lynse"),
@@ -854,20 +860,6 @@ class LauncherIT {
     }
 
     @Test
-    void buildUsesTheWrapperOnlyIfMavenIsMissing() throws Exception {
-        String createJar = "; echo jar > '" + jar(SHARD) + "'";
-        script(home.resolve("mvnw"), "echo wrapper on $JAVA_HOME" + createJar);
-        Files.delete(jar(SHARD));
-        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("demo")).err)
-                .startsWith("wrapper on " + jdk + "\n");
-
-        script(path.resolve("mvn"), "echo installed" + createJar);
-        Files.delete(jar(SHARD));
-        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("demo")).err)
-                .startsWith("installed\n");
-    }
-
-    @Test
     void releaseArchiveStartsTheJarsInLib() throws Exception {
         Files.delete(home.resolve("pom.xml"));
         Path lib = Files.createDirectories(home.resolve("lib"));
@@ -975,13 +967,13 @@ class LauncherIT {
         return home.resolve(module + "/target/start");
     }
 
-    private static void script(Path file, String text) throws IOException {
+    static void script(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + text + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private static Path which(String tool) {
+    static Path which(String tool) {
         return Stream.of("/usr/bin", "/bin")
                 .map(directory -> Path.of(directory, tool))
                 .filter(Files::isExecutable)
