@@ -55,7 +55,10 @@
     <module>tools/aot</module>
     <module>tools/release</module>
     <module>tests/testkit</module>
+    <module>tests/oracle</module>
+    <module>tests/simulation</module>
     <module>tests/cluster</module>
+    <module>tests/repository</module>
   </modules>
 
   <properties>
@@ -144,6 +147,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-maintenance</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -156,6 +160,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-restore-oracle</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
@@ -186,7 +191,6 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -585,7 +589,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Runs only the simulations of replication and placement. See tests/cluster. -->
+    <!-- Runs only the simulations of replication and placement. See tests/simulation. -->
     <profile>
       <id>simulation</id>
       <properties>

@@ -21,5 +21,7 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Some tests cover the routes of all protocols on the HTTP port. -->
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-loki</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

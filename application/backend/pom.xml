@@ -15,4 +15,38 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-log-query</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The tests of other modules use InMemoryDatabases. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- With -Dmaven.test.skip, Maven still resolves test dependencies, so an empty jar must exist. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The goal test-jar would download the test libraries. See the same profile in the parent. -->
+    <profile>
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><id>test-fixtures</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,5 +15,6 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

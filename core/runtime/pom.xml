@@ -15,5 +15,6 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -21,13 +21,8 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-restore-oracle</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
-    <!-- The chart tests parse the rendered manifests into Kubernetes model types. -->
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
     <!-- Starts the images the way an application's tests would. -->
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><scope>test</scope></dependency>
@@ -55,7 +50,7 @@
   </build>
 
   <profiles>
-    <!-- This module is built last and alone, so a second test JVM uses an idle core. -->
+    <!-- These tests often wait for servers, so a second test JVM uses an idle core. -->
     <profile>
       <id>two-test-jvms</id>
       <activation><jdk>25</jdk></activation>
@@ -75,16 +70,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- mvn -Psimulation -Dlynse.seeds=10000 -Dlynse.seed=1 verify -->
-    <profile>
-      <id>simulation</id>
-      <properties>
-        <skipTests>false</skipTests>
-        <skipITs>true</skipITs>
-        <lynse.test.jit/>
-        <test>SimulationPropertyTest,HostSimulationPropertyTest,BucketSimulationPropertyTest,MembershipSimulationPropertyTest,RetentionSimulationPropertyTest,ReshardSimulationPropertyTest</test>
-      </properties>
     </profile>
     <!-- mvn -Plinearizability -Dlynse.seeds=10 -Dlynse.seed=1 verify -->
     <profile>
@@ -176,16 +161,6 @@
         <skipITs>true</skipITs>
         <lynse.test.jit/>
         <test>CostsRun</test>
-      </properties>
-    </profile>
-    <!-- mvn -Pplanted-bugs verify: reports the first seed that detects each planted bug -->
-    <profile>
-      <id>planted-bugs</id>
-      <properties>
-        <skipTests>false</skipTests>
-        <skipITs>true</skipITs>
-        <lynse.test.jit/>
-        <test>PlantedBugsSearch</test>
       </properties>
     </profile>
   </profiles>

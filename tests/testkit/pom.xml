@@ -13,7 +13,9 @@
 
   <!-- The tests of other modules depend on this module, so it must not depend on a Lynse module. -->
   <dependencies>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>
+    <!-- Other modules get Awaitility only from here, together with AwaitilityDefaults. -->
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- Lucene unwraps the paths of the intercepting file system when it maps a file. -->
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>

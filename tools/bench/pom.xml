@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -3,6 +3,7 @@ package io.lynse.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.error.LynseError;
 import io.lynse.model.ReadContext;
 

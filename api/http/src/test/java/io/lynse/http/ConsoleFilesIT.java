@@ -4,6 +4,8 @@ import static io.lynse.http.TestServer.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.backend.InMemoryDatabases;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -9,6 +9,7 @@ import io.lynse.backend.Backend;
 import io.lynse.backend.BlobOperations;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.FilterOperations;
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.backend.MaintenanceOperations;
 import io.lynse.backend.ReadOperations;
 import io.lynse.backend.SearchOperations;
@@ -67,7 +68,6 @@ class FailureIT {
 
     @BeforeAll
     static void start() {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
         var stored = new InMemoryDatabases(false);
         InvocationHandler handler =
                 (_, method, args) -> {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.airlift.compress.v3.zstd.ZstdOutputStream;
+import io.lynse.backend.InMemoryDatabases;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -149,6 +150,10 @@ class GzipIT {
     void acceptsZstdOnJsonAndBinaryRoutes() throws IOException {
         params(post("/add", "zstd", zstd(ADD.getBytes(StandardCharsets.UTF_8))));
         params(post(ADD_BINARY, "zstd", zstd(ApiIT.floats(0, 1))));
+
+        var rows = server.params("/head", NAME + ",\"n\":3}").get("head");
+        assertThat(rows.get(0)).hasToString("[[1.0,0.0],[0.0,1.0]]");
+        assertThat(rows.at("/1/0").asString()).isEqualTo("a");
     }
 
     private static byte[] zstd(byte[] plain) throws IOException {

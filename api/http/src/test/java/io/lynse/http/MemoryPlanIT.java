@@ -2,6 +2,7 @@ package io.lynse.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryRegion;

@@ -5,6 +5,7 @@ import static io.lynse.http.TestServer.body;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.model.ReadContext;
 import io.lynse.model.ReadContext.Consistency;
 import io.lynse.model.ReadContext.From;

@@ -3,6 +3,7 @@ package io.lynse.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.backend.LogBackend;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;

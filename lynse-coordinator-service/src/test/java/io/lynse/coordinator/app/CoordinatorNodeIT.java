@@ -13,7 +13,6 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.http.app.HttpApi;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -51,7 +50,6 @@ class CoordinatorNodeIT {
 
     @BeforeAll
     static void start() throws IOException {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
         try (var free = new ServerSocket(0)) {
             shardPort = free.getLocalPort();
         }

@@ -54,7 +54,6 @@ import io.lynse.model.ProductVersion;
 import io.lynse.net.TcpProbe;
 import io.lynse.tls.Tls;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,7 +121,6 @@ class CoordinatorsIT {
     void start() {
         listing = new CountDownLatch(0);
         entered = false;
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
         leader = new Coordinator("c1", metadata, directory);
         standby = new Coordinator("c2", metadata, directory);
         await().until(

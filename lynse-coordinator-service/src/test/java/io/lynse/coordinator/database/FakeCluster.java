@@ -41,8 +41,6 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.tls.Tls;
 
-import org.awaitility.Awaitility;
-
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -63,11 +61,6 @@ final class FakeCluster implements AutoCloseable {
 
     // In-process server names are global to the JVM, so each cluster needs its own.
     private static int clusters;
-
-    static {
-        // The default of 10 s is too short if the JVM can pause for 5 s.
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
 
     final FakeShard a;
     final FakeShard b;

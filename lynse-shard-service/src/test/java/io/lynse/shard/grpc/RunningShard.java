@@ -39,7 +39,6 @@ import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
 
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
@@ -60,11 +59,6 @@ final class RunningShard implements AutoCloseable {
 
     static final String URI = "http://shard:7638";
     static final String GROUP = "sg0";
-
-    static {
-        // Applies to all tests that use this class.
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
 
     final Engine engine;
     final NodeMembership membership;

@@ -1,6 +1,4 @@
-/**
- * Tests of the whole system: architecture rules, API compatibility, real processes and simulation.
- */
+/** Tests of the whole system: API compatibility, replication and real processes. */
 @NullMarked
 package io.lynse.tests;
 

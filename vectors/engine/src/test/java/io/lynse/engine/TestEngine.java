@@ -33,11 +33,9 @@ import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.UpdateCollection;
 
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -50,12 +48,6 @@ public final class TestEngine implements AutoCloseable {
 
     public static final Epoch EPOCH = new Epoch(1);
     private static final String DATABASE = "db";
-
-    static {
-        // Applies to all engine tests; the default 10 s is too short on machines that can stall for
-        // 5 s.
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
 
     private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
     private final HybridClock clock = new HybridClock(millis::incrementAndGet);

@@ -1,5 +1,6 @@
 package io.lynse.http.ingest;
 
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -8,7 +9,6 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.events.model.LogEvent;
-import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;

@@ -2,7 +2,7 @@ package io.lynse.http.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.http.InMemoryDatabases;
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.model.Deadline;
 import io.micrometer.core.instrument.MeterRegistry;

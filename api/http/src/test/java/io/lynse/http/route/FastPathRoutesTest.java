@@ -2,8 +2,8 @@ package io.lynse.http.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.embeddings.TextVectors;
-import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.routetable.Route;

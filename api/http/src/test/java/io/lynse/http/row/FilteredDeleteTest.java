@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.backend.FilterOperations;
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.http.InMemoryDatabases;
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.http.tomcat.RawConnection.Response;
 import io.lynse.memory.MemoryBudget;

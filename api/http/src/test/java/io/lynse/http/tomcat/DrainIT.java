@@ -5,7 +5,7 @@ import static io.lynse.http.tomcat.RawConnection.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.http.InMemoryDatabases;
+import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.http.tomcat.RawConnection.Response;
 import io.lynse.net.TcpProbe;

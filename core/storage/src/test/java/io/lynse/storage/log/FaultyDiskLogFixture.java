@@ -13,7 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -24,10 +23,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 abstract class FaultyDiskLogFixture {
 
     static final Epoch ONE = new Epoch(1);
-
-    static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
 
     final FaultyDisk disk = new FaultyDisk();
     WriteAheadLog log = open(disk);

@@ -11,8 +11,8 @@ import io.lynse.testkit.process.CoordinatorStatus;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Programs;
 import io.lynse.testkit.process.Repository;
-import io.lynse.tests.processes.monitoring.Prometheus;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -63,7 +63,7 @@ class AlertmanagerE2E {
 
     @BeforeEach
     void startAlertmanager(@TempDir Path directory) throws IOException {
-        String program = Prometheus.program("prometheus-alertmanager");
+        String program = Programs.require("prometheus-alertmanager");
         receiver = new Webhook();
         started.push(receiver);
         String address = "127.0.0.1:" + FreePorts.find(1).getFirst();

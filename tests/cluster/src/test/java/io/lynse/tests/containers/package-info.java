@@ -1,7 +1,4 @@
-/**
- * Tests of the container images and the Compose file. docker/check.sh tests the full Compose
- * cluster.
- */
+/** Tests of the container images. docker/check.sh tests the full Compose cluster. */
 @NullMarked
 package io.lynse.tests.containers;
 

@@ -11,6 +11,7 @@ import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Programs;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tls.Tls;
@@ -140,11 +141,11 @@ class MonitoringE2E {
      */
     @Test
     void everyAlertFiresOnlyDuringItsFault() throws IOException {
-        String promtool = Prometheus.program("promtool");
+        String promtool = Programs.require("promtool");
         Path rules = MONITORING.resolve("alerts.yaml");
         Path tests =
                 Repository.root()
-                        .resolve("tests/cluster/src/test/resources/monitoring/alerts-test.yaml");
+                        .resolve("tests/repository/src/test/resources/monitoring/alerts-test.yaml");
         assertThat(run(promtool, "check", "rules", rules.toString())).isZero();
         assertThat(run(promtool, "test", "rules", tests.toString())).isZero();
         List<String> alerts = matches(Pattern.compile("alert: (\\w+)"), Files.readString(rules));

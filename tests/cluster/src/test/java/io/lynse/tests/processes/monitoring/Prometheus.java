@@ -1,25 +1,22 @@
 package io.lynse.tests.processes.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Programs;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A real Prometheus process. {@code .ci/tools} installs the program. */
-public final class Prometheus implements AutoCloseable {
+final class Prometheus implements AutoCloseable {
 
     private final Process process;
     private final Api api;
@@ -35,7 +32,7 @@ public final class Prometheus implements AutoCloseable {
         Path log = configuration.resolveSibling("prometheus.log");
         var command =
                 List.of(
-                        program("prometheus"),
+                        Programs.require("prometheus"),
                         "--config.file=" + configuration,
                         "--storage.tsdb.path=" + configuration.resolveSibling("prometheus-data"),
                         "--web.listen-address=127.0.0.1:" + port,
@@ -46,25 +43,6 @@ public final class Prometheus implements AutoCloseable {
                         .redirectOutput(log.toFile())
                         .start(),
                 Api.at(port));
-    }
-
-    /**
-     * Returns the path of a program of the Prometheus package. If it is missing, skips the test, or
-     * fails it with CI=true.
-     */
-    public static String program(String name) {
-        String found =
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .map(directory -> Path.of(directory, name))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .map(Path::toString)
-                        .orElse("");
-        assumeTrue(
-                !found.isEmpty() || "true".equals(System.getenv("CI")),
-                name + " is not on the PATH; run .ci/tools to install it");
-        assertThat(found).as("%s on the PATH; run .ci/tools to install it", name).isNotEmpty();
-        return found;
     }
 
     /** Calls the Prometheus API and returns the {@code data} of the response. */

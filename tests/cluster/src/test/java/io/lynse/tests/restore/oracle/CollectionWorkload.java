@@ -8,6 +8,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
+import io.lynse.tests.oracle.CollectionHistory;
 
 import org.jspecify.annotations.Nullable;
 

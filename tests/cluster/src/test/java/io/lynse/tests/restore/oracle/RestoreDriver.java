@@ -14,6 +14,9 @@ import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.oracle.CollectionHistory;
+import io.lynse.tests.oracle.RestoreOracle;
+import io.lynse.tests.oracle.RestoreReport;
 
 import tools.jackson.databind.JsonNode;
 

@@ -1,7 +1,4 @@
-/**
- * Compares a restored cluster with the acknowledged writes and with the restore's report. The
- * resharding simulation and {@code RestoreOracleRun} share the model and the checker.
- */
+/** Runs the restore oracle against real processes and a faulty object store. */
 @NullMarked
 package io.lynse.tests.restore.oracle;
 

@@ -1,0 +1,17 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.lynse</groupId>
+    <artifactId>lynse</artifactId>
+    <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>lynse-restore-oracle</artifactId>
+  <description>The model and checker of restores, shared by the simulation and the cluster tests</description>
+
+  <dependencies>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId></dependency>
+  </dependencies>
+</project>

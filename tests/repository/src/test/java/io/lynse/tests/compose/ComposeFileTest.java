@@ -1,0 +1,75 @@
+package io.lynse.tests.compose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.lynse.testkit.process.Repository;
+
+import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.Yaml;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+
+/** Checks what {@code docker compose up} needs in a fresh clone. These tests do not run Docker. */
+class ComposeFileTest {
+
+    @Test
+    void exactlyOneServiceBuildsEachImage() throws IOException {
+        Map<String, List<JsonNode>> servicesByImage =
+                lynseServices().stream()
+                        .collect(groupingBy(service -> service.path("image").asText()));
+        assertThat(servicesByImage)
+                .hasSize(3)
+                .allSatisfy(
+                        (image, services) ->
+                                assertThat(services)
+                                        .as(image)
+                                        .filteredOn(service -> service.has("build"))
+                                        .hasSize(1));
+    }
+
+    @Test
+    void shardNodesReportOneMachine() throws IOException {
+        assertThat(lynseServices())
+                .filteredOn(service -> service.path("image").asText().startsWith("lynse-shard"))
+                .extracting(service -> service.at("/environment/LYNSE_MACHINE").asText())
+                .containsOnly("docker-host");
+    }
+
+    @Test
+    void locallyBuiltImagesAreNeverPulled() throws IOException {
+        assertThat(lynseServices())
+                .extracting(service -> service.path("pull_policy").asText())
+                .containsOnly("never");
+    }
+
+    @Test
+    void theDefaultBuildNeedsNoJarsFromTheHost() throws IOException {
+        assertThat(lynseServices())
+                .filteredOn(service -> service.has("build"))
+                .extracting(service -> service.at("/build/args/PREBUILT_JARS").asText())
+                .containsOnly("${PREBUILT_JARS:-}");
+        assertThat(Files.readAllLines(Repository.root().resolve("docker/Dockerfile")))
+                .contains("ARG PREBUILT_JARS=")
+                .filteredOn(line -> line.startsWith("COPY") && line.contains(".jar"))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("--from="));
+    }
+
+    private static List<JsonNode> lynseServices() throws IOException {
+        Object file =
+                new Yaml().load(Files.readString(Repository.root().resolve("docker-compose.yml")));
+        JsonNode compose = new ObjectMapper().valueToTree(file);
+        return compose.path("services")
+                .valueStream()
+                .filter(service -> service.path("image").asText().startsWith("lynse-"))
+                .toList();
+    }
+}
