@@ -73,6 +73,39 @@ class ConsoleFilesIT {
                         "trusted-types lit-html");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "text/html",
+                "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"
+            })
+    void theRootRedirectsABrowserWithoutAKeyAndKeepsTheProxysPrefix(String accept) {
+        HttpResponse<byte[]> response = send("GET", "/", "Accept", accept);
+
+        assertThat(response.statusCode()).isEqualTo(302);
+        assertThat(header(response, "Vary")).isEqualTo("Accept");
+        String location = header(response, "Location");
+        assertThat(URI.create("/lynse/").resolve(location)).hasToString("/lynse/console/");
+        assertThat(text(send("GET", "/" + location))).contains("<title>Lynse</title>");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "*/*",
+                "application/json",
+                "text/html, application/json",
+                "text/html;q=0",
+                "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2",
+                "invalid"
+            })
+    void theRootIdentifiesTheServerToOtherClients(String accept) {
+        HttpResponse<byte[]> response = send("GET", "/", "Accept", accept);
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(text(response)).contains("LynseDB HTTP API").isEqualTo(text(send("GET", "/")));
+    }
+
     @Test
     void theRedirectKeepsTheProxysPrefix() {
         HttpResponse<byte[]> response = send("GET", "/console");

@@ -2,7 +2,7 @@ package io.lynse.loki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.app.HealthChecks;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -25,10 +25,10 @@ final class ServerHandlers {
     /** Clients select features by Loki's version. */
     private static final String LOKI_VERSION = "3.0.0";
 
-    private final ServiceInfo service;
+    private final HealthChecks health;
 
-    ServerHandlers(ServiceInfo service) {
-        this.service = service;
+    ServerHandlers(HealthChecks health) {
+        this.health = health;
     }
 
     /** The route needs no key, so the response omits the details of {@code /readyz}. */
@@ -37,7 +37,7 @@ final class ServerHandlers {
             access = Access.PUBLIC,
             traits = {Trait.EVERY_NODE, Trait.DURING_RESTORE, Trait.ALL_METHODS})
     void ready(HttpServletResponse response) throws IOException {
-        boolean ready = service.readiness().ready();
+        boolean ready = health.isReady();
         response.setStatus(ready ? 200 : 503);
         response.setContentType("text/plain; charset=utf-8");
         response.getOutputStream()

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import tools.jackson.databind.JsonNode;
@@ -44,6 +46,7 @@ class CoordinatorNodeIT {
 
     @TempDir private static Path directory;
 
+    private static volatile Health extraHealth = Health.up().build();
     private static int shardPort;
     private static ConfigurableApplicationContext coordinator;
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -73,20 +76,22 @@ class CoordinatorNodeIT {
                         Duration.ofSeconds(5),
                         cluster.inferredOwners(),
                         Duration.ofSeconds(60));
-        coordinator =
-                CoordinatorNode.start(
-                        HttpApi.application(
-                                CoordinatorNode.class,
-                                Map.of(
-                                        "server.port",
-                                        0,
-                                        "lynse.http.api-key",
-                                        "sesame",
-                                        "lynse.health.interval",
-                                        "100ms",
-                                        "lynse.health.failures",
-                                        2)),
-                        settings);
+        var application =
+                HttpApi.application(
+                        CoordinatorNode.class,
+                        Map.of(
+                                "server.port",
+                                0,
+                                "lynse.http.api-key",
+                                "sesame",
+                                "lynse.health.interval",
+                                "100ms",
+                                "lynse.health.failures",
+                                2));
+        HealthIndicator extra = () -> extraHealth;
+        application.addInitializers(
+                context -> context.getBeanFactory().registerSingleton("extra", extra));
+        coordinator = CoordinatorNode.start(application, settings);
     }
 
     @AfterAll
@@ -106,6 +111,22 @@ class CoordinatorNodeIT {
     void readinessDependsOnNoPeer() {
         await().until(() -> send("/readyz", "").statusCode() == 200);
         assertThat(get("/readyz", "").at("/params/status").asString()).isEqualTo("ready");
+    }
+
+    @Test
+    void aFailingHealthIndicatorFailsReadinessButNotLiveness() {
+        await().until(() -> send("/readyz", "").statusCode() == 200);
+        extraHealth = Health.outOfService().withDetail("trouble", "maintenance").build();
+        try {
+            var response = send("/readyz", "");
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body())
+                    .isEqualTo("{\"status\":\"not_ready\",\"trouble\":\"maintenance\"}");
+            assertThat(send("/healthz", "").statusCode()).isEqualTo(200);
+        } finally {
+            extraHealth = Health.up().build();
+        }
+        assertThat(send("/readyz", "").statusCode()).isEqualTo(200);
     }
 
     @Test

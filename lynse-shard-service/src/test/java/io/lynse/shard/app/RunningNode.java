@@ -6,6 +6,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import java.io.IOException;
@@ -29,6 +30,17 @@ final class RunningNode implements AutoCloseable {
      * @param key the API key to send with every request, or null
      */
     static RunningNode start(Path directory, Map<String, Object> overrides, @Nullable String key) {
+        return new RunningNode(application(directory, overrides).run(), key);
+    }
+
+    static RunningNode startWithBean(Path directory, String name, Object bean) {
+        SpringApplication application = application(directory, Map.of());
+        application.addInitializers(
+                context -> context.getBeanFactory().registerSingleton(name, bean));
+        return new RunningNode(application.run(), null);
+    }
+
+    private static SpringApplication application(Path directory, Map<String, Object> overrides) {
         var properties =
                 new HashMap<String, Object>(
                         Map.of(
@@ -41,8 +53,7 @@ final class RunningNode implements AutoCloseable {
                                 "lynse.warm-up",
                                 false));
         properties.putAll(overrides);
-        return new RunningNode(
-                ServiceApplication.of(new ServeOptions(), ShardNode.class, properties).run(), key);
+        return ServiceApplication.of(new ServeOptions(), ShardNode.class, properties);
     }
 
     private RunningNode(ConfigurableApplicationContext context, @Nullable String key) {

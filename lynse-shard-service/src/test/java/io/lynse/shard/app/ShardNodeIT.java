@@ -22,6 +22,8 @@ import io.lynse.wire.v1.ShardGrpc;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Tests a complete node through its public port. */
 class ShardNodeIT {
@@ -89,6 +92,25 @@ class ShardNodeIT {
                             "lynse_last_lsn 3.0",
                             "lynse_primary_epoch 1.0",
                             "lynse_role{role=\"standalone\"} 1.0");
+        }
+    }
+
+    @Test
+    void aFailingHealthIndicatorFailsReadinessButNotLiveness() {
+        var health = new AtomicReference<>(Health.down().withDetail("path", "private").build());
+        HealthIndicator indicator = health::get;
+        try (var node = RunningNode.startWithBean(directory, "extra", indicator)) {
+            assertThat(node.get("/readyz").status()).isEqualTo(503);
+            assertThat(node.get("/readyz").text())
+                    .isEqualTo(
+                            "{\"status\":\"not_ready\",\"trouble\":\"health check extra failed\"}");
+            assertThat(node.get("/ready").status()).isEqualTo(503);
+            assertThat(node.get("/metrics").text()).contains("lynse_ready 0.0");
+            assertThat(node.get("/health").json().at("/data/degraded").asBoolean()).isTrue();
+            assertThat(node.get("/healthz").status()).isEqualTo(200);
+
+            health.set(Health.up().build());
+            assertThat(node.get("/readyz").status()).isEqualTo(200);
         }
     }
 

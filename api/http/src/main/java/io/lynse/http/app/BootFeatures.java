@@ -58,7 +58,7 @@ import org.springframework.context.annotation.Configuration;
     SystemMetricsAutoConfiguration.class,
     TaskExecutorMetricsAutoConfiguration.class,
     TomcatMetricsAutoConfiguration.class,
-    // /metrics and /meters
+    // Actuator: /healthz, /readyz, /metrics and /meters
     MetricsEndpointAutoConfiguration.class,
     EndpointAutoConfiguration.class,
     JacksonEndpointAutoConfiguration.class,

@@ -106,6 +106,7 @@ import java.util.function.Supplier;
     KeyController.class,
     RunningQueryBeans.class,
     TlsBeans.class,
+    HealthProbes.class,
     ServiceController.class
 })
 public class HttpApi {
@@ -187,7 +188,9 @@ public class HttpApi {
                     Map.entry("management.observations.enable.http.server.requests", "false"),
                     Map.entry("management.endpoints.web.base-path", "/"),
                     Map.entry("management.endpoints.web.discovery.enabled", "false"),
-                    Map.entry("management.endpoints.web.exposure.include", "prometheus,metrics"),
+                    Map.entry(
+                            "management.endpoints.web.exposure.include",
+                            "healthz,readyz,prometheus,metrics"),
                     Map.entry("management.endpoints.web.path-mapping.prometheus", "metrics"),
                     Map.entry("management.endpoints.web.path-mapping.metrics", "meters"));
 
@@ -362,8 +365,8 @@ public class HttpApi {
     }
 
     @Bean
-    ServiceMeters serviceMeters(Backend backend, ServiceInfo serviceInfo) {
-        return new ServiceMeters(backend.catalog(), serviceInfo);
+    ServiceMeters serviceMeters(Backend backend, HealthChecks checks) {
+        return new ServiceMeters(backend.catalog(), checks);
     }
 
     private static <F extends Filter> FilterRegistrationBean<F> registered(F filter, int position) {

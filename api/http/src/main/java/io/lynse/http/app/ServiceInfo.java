@@ -34,7 +34,9 @@ public interface ServiceInfo extends ServiceHealth {
         return ClusterIdentity.STANDALONE;
     }
 
-    /** Returns the response to {@code GET /readyz}. */
+    /**
+     * Returns the service's own readiness. {@link HealthChecks} combines it with the other checks.
+     */
     Readiness readiness();
 
     /**

@@ -28,18 +28,18 @@ final class ServiceMeters implements MeterBinder {
             Pattern.compile("^VmRSS:\\s+(\\d+) kB$", Pattern.MULTILINE);
 
     private final CatalogOperations catalog;
-    private final ServiceInfo serviceInfo;
+    private final HealthChecks health;
     private final double startSeconds = System.currentTimeMillis() / 1000.0;
 
-    ServiceMeters(CatalogOperations catalog, ServiceInfo serviceInfo) {
+    ServiceMeters(CatalogOperations catalog, HealthChecks health) {
         this.catalog = catalog;
-        this.serviceInfo = serviceInfo;
+        this.health = health;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("lynsedb.up", () -> 1).register(registry);
-        Gauge.builder("lynse.ready", serviceInfo, self -> self.readiness().ready() ? 1 : 0)
+        Gauge.builder("lynse.ready", health, self -> self.isReady() ? 1 : 0)
                 .description("1 while /readyz returns 200")
                 .register(registry);
         TimeGauge.builder("lynsedb.server.start.time", () -> startSeconds, TimeUnit.SECONDS)

@@ -57,6 +57,13 @@ public final class ConsoleFilter implements Filter {
         }
     }
 
+    /** Redirects a request for {@code /} or {@code /console} to the console. */
+    public static void redirectToConsole(HttpServletResponse response) {
+        // A relative location keeps the prefix that a reverse proxy has removed.
+        response.setStatus(HttpServletResponse.SC_FOUND);
+        response.setHeader("Location", "console/");
+    }
+
     private boolean answer(HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         boolean get = request.getMethod().equals("GET");
@@ -64,9 +71,7 @@ public final class ConsoleFilter implements Filter {
         String path = request.getRequestURI();
         // With HEAD, a log shipper checks whether an Elasticsearch index of this name exists.
         if (get && path.equals(PATH_WITHOUT_SLASH)) {
-            // A relative location keeps the prefix that a reverse proxy has removed.
-            response.setStatus(HttpServletResponse.SC_FOUND);
-            response.setHeader("Location", "console/");
+            redirectToConsole(response);
             return true;
         }
         if (!path.startsWith(PATH)) return false;

@@ -2,6 +2,7 @@ package io.lynse.http.routetable;
 
 import static io.lynse.http.routetable.Access.ADMIN;
 import static io.lynse.http.routetable.Access.NODE;
+import static io.lynse.http.routetable.Access.PUBLIC;
 import static io.lynse.http.routetable.Access.READ;
 import static io.lynse.http.routetable.Trait.ALL_METHODS;
 import static io.lynse.http.routetable.Trait.DURING_RESTORE;
@@ -16,9 +17,14 @@ import java.util.Set;
 /** The declarations that belong to no handler of this module. Every service has them. */
 final class SharedRoutes {
 
-    /** Spring Boot serves the metrics. Only processes of the cluster may call an internal path. */
+    /**
+     * Actuator serves the probes and the metrics. Only processes of the cluster may call an
+     * internal path.
+     */
     static final List<Route> WITHOUT_HANDLER =
             List.of(
+                    Route.get("/healthz", PUBLIC, EVERY_NODE, DURING_RESTORE, ALL_METHODS),
+                    Route.get("/readyz", PUBLIC, EVERY_NODE, DURING_RESTORE, ALL_METHODS),
                     Route.get("/metrics", READ, EVERY_NODE, DURING_RESTORE),
                     Route.get("/meters", READ, EVERY_NODE, DURING_RESTORE),
                     new Route(List.of("GET"), RoutePath.regex("/meters/[^/]+"), READ, Set.of()),

@@ -1,7 +1,10 @@
 Service:
   description: Health, metrics and this document.
   routes:
-    GET /: {summary: Identify the server, json: {status: string, message~: string, params~: {message: string}, version: object}}
+    GET /:
+      summary: Identify the server
+      json: {status: string, message~: string, params~: {message: string}, version: object}
+      otherResponses: {"302": {description: A browser is redirected to the console.}}
     GET /health:
       summary: Check liveness and report problems
       json: {status: string, data: {status: string, degraded: boolean, version: string}}

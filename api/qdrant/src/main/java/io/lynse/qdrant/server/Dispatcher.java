@@ -2,7 +2,7 @@ package io.lynse.qdrant.server;
 
 import com.google.protobuf.Message;
 
-import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.app.HealthChecks;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.ReadOptions;
@@ -43,7 +43,7 @@ final class Dispatcher {
     private final String database;
     private final RouteContext context;
     private final Deployment deployment;
-    private final ServiceInfo service;
+    private final HealthChecks health;
     private final RequestActivity activity;
     private final MeterRegistry registry;
     private final Map<String, Timer> timers = new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ final class Dispatcher {
             String database,
             RouteContext context,
             Deployment deployment,
-            ServiceInfo service,
+            HealthChecks health,
             RequestActivity activity,
             MeterRegistry registry) {
         this.api = api;
@@ -62,7 +62,7 @@ final class Dispatcher {
         this.database = database;
         this.context = context;
         this.deployment = deployment;
-        this.service = service;
+        this.health = health;
         this.activity = activity;
         this.registry = registry;
     }
@@ -86,7 +86,7 @@ final class Dispatcher {
     }
 
     boolean isReady() {
-        return service.readiness().ready();
+        return health.isReady();
     }
 
     /** Declares the route of an operation. This class forwards it, so the filters must not. */

@@ -4,8 +4,8 @@ import io.lynse.backend.Backend;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.QdrantSettings;
 import io.lynse.embeddings.TextVectors;
+import io.lynse.http.app.HealthChecks;
 import io.lynse.http.app.HttpApi;
-import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.RouteContext;
@@ -59,7 +59,7 @@ public class QdrantPorts {
             QdrantSettings settings,
             RouteContext context,
             Deployment deployment,
-            ServiceInfo service,
+            HealthChecks health,
             RequestActivity activity,
             MeterRegistry registry) {
         return new Dispatcher(
@@ -70,7 +70,7 @@ public class QdrantPorts {
                 settings.database(),
                 context,
                 deployment,
-                service,
+                health,
                 activity,
                 registry);
     }

@@ -11,6 +11,8 @@ import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.testkit.process.Repository;
 
@@ -24,14 +26,12 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
-import org.springframework.web.bind.annotation.GetMapping;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -731,12 +731,10 @@ class ChartIT {
                 .map(container -> variables(container).getOrDefault("JDK_JAVA_OPTIONS", ""));
     }
 
-    private static Set<String> openPaths() throws ClassNotFoundException {
+    private static Set<String> openPaths() {
         var paths = new TreeSet<String>();
-        for (var method :
-                Class.forName("io.lynse.http.app.ServiceController").getDeclaredMethods()) {
-            GetMapping mapping = method.getAnnotation(GetMapping.class);
-            if (mapping != null) paths.addAll(Arrays.asList(mapping.value()));
+        for (var route : RouteRegistry.tableOf(List.of()).routes()) {
+            if (route.access() == Access.PUBLIC) paths.add(route.path().text());
         }
         return paths;
     }
