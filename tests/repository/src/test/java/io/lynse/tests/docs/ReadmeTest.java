@@ -114,11 +114,12 @@ class ReadmeTest {
     @Test
     void bothCommandsOfTheReadmeExist() throws IOException {
         assertThat(Files.readString(Repository.root().resolve("README.md")))
-                .contains("bin/lynse demo", "mvn verify");
+                .contains("`bin/lynse demo`", "`./mvnw verify`");
         assertThat(Repository.root().resolve("bin/lynse")).isExecutable();
-        assertThat(Files.readString(Repository.root().resolve(".ci/run")))
-                .as("CI runs the test command that the README gives")
-                .contains("mvn verify");
+        assertThat(Repository.root().resolve("mvnw")).isExecutable();
+        assertThat(Files.readAllLines(Repository.root().resolve(".ci/run")))
+                .as("a step of CI runs the README's test command, with all checks")
+                .anyMatch(line -> line.matches(" *step '[^']+' \\./mvnw verify -Pfull .*"));
     }
 
     /** These documents name classes and tests, so a rename must update them. */
