@@ -2,6 +2,8 @@ package io.lynse.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.backend.InMemoryDatabases;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
