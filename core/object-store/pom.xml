@@ -28,9 +28,8 @@
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- S3 uses Apache HttpClient, and STS uses HttpURLConnection. S3HttpClient gives the reasons. -->
+    <!-- S3HttpClient explains the choice of Apache HttpClient. -->
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws-sdk.version}</version></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
     <!-- The tests use only the in-memory backend of s3proxy. -->

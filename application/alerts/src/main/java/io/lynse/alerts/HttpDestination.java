@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.net.HttpClients;
+import io.lynse.net.OutboundProxies;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ final class HttpDestination implements Destination, AutoCloseable {
 
     private final Kind kind;
     private final HttpRequest.Builder template;
-    private final HttpClient http = HttpClients.builder().connectTimeout(TIMEOUT).build();
+    private final HttpClient http;
 
     static List<HttpDestination> of(AlertSettings settings) {
         var all = new ArrayList<HttpDestination>();
@@ -59,6 +60,10 @@ final class HttpDestination implements Destination, AutoCloseable {
                 HttpRequest.newBuilder(URI.create(url.getScheme() + "://" + address + path + query))
                         .timeout(TIMEOUT)
                         .header("Content-Type", "application/json");
+        var proxies = OutboundProxies.fromEnvironment();
+        proxies.authorization(url)
+                .ifPresent(value -> template.header("Proxy-Authorization", value));
+        http = HttpClients.builder().proxy(proxies).connectTimeout(TIMEOUT).build();
         String user = url.getUserInfo();
         if (token != null) {
             template.header("Authorization", "Bearer " + token);
@@ -88,7 +93,8 @@ final class HttpDestination implements Destination, AutoCloseable {
                                     .build(),
                             HttpResponse.BodyHandlers.ofInputStream());
             // The body is not read, because the timeout does not cover it.
-            response.body().close();
+            // If a proxy refuses a tunnel with status 407, there is no body.
+            if (response.body() != null) response.body().close();
         } catch (IOException | IllegalArgumentException failed) {
             throw new IOException(
                     switch (failed) {
@@ -102,6 +108,9 @@ final class HttpDestination implements Destination, AutoCloseable {
                     });
         }
         int status = response.statusCode();
+        if (status == 407)
+            throw new IOException(
+                    "HTTP status 407; check the credentials in HTTPS_PROXY or HTTP_PROXY");
         if (status / 100 != 2)
             throw new IOException(
                     "HTTP status "

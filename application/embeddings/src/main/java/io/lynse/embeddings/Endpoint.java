@@ -7,6 +7,7 @@ import io.lynse.files.CaBundle;
 import io.lynse.model.Deadline;
 import io.lynse.net.ExponentialBackoff;
 import io.lynse.net.HttpClients;
+import io.lynse.net.OutboundProxies;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -22,6 +23,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -62,6 +64,7 @@ final class Endpoint implements AutoCloseable {
     private final URI uri;
     private final Semaphore permits;
     private final HttpClient client;
+    private final Optional<String> proxyAuthorization;
 
     Endpoint(EmbeddingSettings settings, MeterRegistry registry) {
         this.settings = settings;
@@ -73,7 +76,10 @@ final class Endpoint implements AutoCloseable {
                                 .replaceFirst("^(\\w+://[^/?]+)/?$", "$1/v1")
                                 .replaceFirst("/v1/?$", "/v1/embeddings"));
         this.permits = new Semaphore(settings.maxConcurrent(), true);
-        HttpClient.Builder builder = HttpClients.builder().connectTimeout(Duration.ofSeconds(10));
+        var proxies = OutboundProxies.fromEnvironment();
+        this.proxyAuthorization = proxies.authorization(uri);
+        HttpClient.Builder builder =
+                HttpClients.builder().proxy(proxies).connectTimeout(Duration.ofSeconds(10));
         if ("https".equalsIgnoreCase(uri.getScheme())) {
             CaBundle.configured("embeddings.ca_bundle", settings.caBundle(), System.getenv())
                     .ifPresent(bundle -> builder.sslContext(bundle.context()));
@@ -143,7 +149,7 @@ final class Endpoint implements AutoCloseable {
         return failure(
                 "is unreachable, or its response is incomplete or too large ("
                         + cause.getClass().getSimpleName()
-                        + "). Check LYNSE_EMBEDDINGS_URL.");
+                        + "). Check LYNSE_EMBEDDINGS_URL and any proxy.");
     }
 
     /** Returns false as soon as the request is cancelled. */
@@ -170,6 +176,7 @@ final class Endpoint implements AutoCloseable {
                         .POST(HttpRequest.BodyPublishers.ofByteArray(body));
         if (settings.apiKey() != null)
             request.header("Authorization", "Bearer " + settings.apiKey());
+        proxyAuthorization.ifPresent(value -> request.header("Proxy-Authorization", value));
         long start = System.nanoTime();
         String status = "none";
         // The client's own timeout does not cover a body that stalls.
@@ -213,6 +220,7 @@ final class Endpoint implements AutoCloseable {
                     failure(returned + "Set LYNSE_EMBEDDINGS_URL to the target of the redirect.");
             case 404, 405 ->
                     failure(returned + "Check LYNSE_EMBEDDINGS_URL and LYNSE_EMBEDDINGS_MODEL.");
+            case 407 -> failure(returned + "Check the credentials in HTTPS_PROXY or HTTP_PROXY.");
             case 429 -> failure(returned + "Retry later, or check your quota.");
             default -> failure(returned + "See the endpoint's log.");
         };

@@ -3,6 +3,7 @@ package io.lynse.net;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ public final class TcpProbe {
     }
 
     private static boolean connectIsRefused(String host, int port) {
-        try (var socket = new Socket()) {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(
                     new InetSocketAddress(host, port), Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
             return false;

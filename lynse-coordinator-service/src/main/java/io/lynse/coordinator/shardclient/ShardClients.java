@@ -106,6 +106,7 @@ public final class ShardClients implements AutoCloseable {
                         node.host(),
                         node.grpcPort(),
                         node.secure() ? tls.client() : InsecureChannelCredentials.create())
+                .proxyDetector(_ -> null) // Ignores https.proxyHost.
                 .flowControlWindow(FlowControl.WINDOW_BYTES)
                 .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)

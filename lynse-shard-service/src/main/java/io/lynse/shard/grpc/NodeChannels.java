@@ -98,6 +98,7 @@ public final class NodeChannels {
                                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                     Math.toIntExact(CONNECT_TIMEOUT.toMillis()))
                             .perRpcBufferLimit(RETRY_BUFFER_BYTES_MAX)
+                            .proxyDetector(_ -> null) // Ignores https.proxyHost.
                             .flowControlWindow(FlowControl.WINDOW_BYTES)
                             .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)

@@ -105,6 +105,12 @@ final class S3Errors {
                             + " customer-managed KMS key, also allow kms:GenerateDataKey and"
                             + " kms:Decrypt.");
         }
+        if (status == 407) {
+            return misconfigured(
+                    "the proxy requires valid credentials"
+                            + detail
+                            + "Check HTTPS_PROXY and HTTP_PROXY.");
+        }
         if (status >= 500 || status == 408 || status == 409 || status == 429) {
             return unavailable(
                     server(settings)

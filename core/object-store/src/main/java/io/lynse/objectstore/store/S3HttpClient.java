@@ -2,7 +2,6 @@ package io.lynse.objectstore.store;
 
 import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
 
-import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,13 +12,10 @@ import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
-import software.amazon.awssdk.http.apache5.ProxyConfiguration;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionSdkHttpService;
 
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ProxySelector;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -49,12 +45,11 @@ final class S3HttpClient implements SdkHttpClient {
     private static final Logger log = LoggerFactory.getLogger(S3HttpClient.class);
 
     static {
-        // The credential chain builds its own STS client. With Apache HttpClient, that client
-        // would ignore https.proxyHost.
+        // The credential chain builds its own STS client, which needs the same proxy.
         System.getProperties()
                 .putIfAbsent(
                         SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(),
-                        UrlConnectionSdkHttpService.class.getName());
+                        AwsHttpService.class.getName());
     }
 
     private final SdkHttpClient pool;
@@ -66,16 +61,12 @@ final class S3HttpClient implements SdkHttpClient {
     S3HttpClient(S3Bucket settings, Duration writeTimeout) {
         this.writeTimeout = writeTimeout;
         Apache5HttpClient.Builder builder =
-                Apache5HttpClient.builder()
+                new AwsHttpService()
+                        .createHttpClientBuilder()
                         .connectionTimeout(CONNECT_TIMEOUT)
                         .socketTimeout(STALL_TIMEOUT)
                         .maxConnections(CONNECTIONS_MAX)
                         .expectContinueEnabled(false);
-        // The SDK reads only http.proxyHost and HTTP_PROXY. The JVM also reads https.proxyHost.
-        ProxyConfiguration proxy = ProxyConfiguration.builder().build();
-        if (proxy.host() == null || proxy.port() <= 0) {
-            builder.httpRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()));
-        }
         settings.readCaBundle()
                 .ifPresent(bundle -> builder.tlsTrustManagersProvider(bundle::trustManagers));
         pool = builder.build();

@@ -32,6 +32,13 @@ public record Certificate(Path certificate, Path privateKey) {
         return generate(directory, name, ALIAS, List.of("-startdate", "-45H"));
     }
 
+    /** Generates a self-signed certificate for host names instead of 127.0.0.1. */
+    public static Certificate forHosts(Path directory, String name, List<String> hosts)
+            throws IOException {
+        return generate(
+                directory, name, ALIAS, List.of("-ext", "san=dns:" + String.join(",dns:", hosts)));
+    }
+
     /** Generates a CA certificate, which can {@link #sign} others. */
     public static Certificate authority(Path directory, String name) throws IOException {
         return generate(directory, name, ALIAS, List.of("-ext", "bc:c"));

@@ -133,7 +133,7 @@ public final class LynseProcess implements AutoCloseable {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.environment()
                 .keySet()
-                .removeIf(variable -> variable.matches("(LYNSE|AWS|MINIO)_.*|PORT"));
+                .removeIf(variable -> variable.matches("(LYNSE|AWS|MINIO)_.*|PORT|(?i).*_PROXY"));
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         builder.environment().put("LYNSE_JAVA_OPTS", FAST_START_OPTIONS);
         builder.environment().put("LYNSE_AUTO_PREPARE", "false");

@@ -5,6 +5,7 @@ import io.lynse.net.HttpClients;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +27,7 @@ final class Connection {
         this.apiKey = apiKey;
         http =
                 (tls == null ? HttpClients.builder() : HttpClients.builder(tls))
+                        .proxy(ProxySelector.getDefault())
                         .connectTimeout(connectTimeout)
                         .executor(Executors.newVirtualThreadPerTaskExecutor())
                         .build();
