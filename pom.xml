@@ -107,6 +107,8 @@
       benchmarks need C2 and override this, as do the long simulations.
     -->
     <lynse.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseSerialGC</lynse.test.jit>
+    <!-- Turkish has a decimal comma and a dotless i, so tests reveal code that depends on the default locale. -->
+    <lynse.test.locale>-Duser.language=tr -Duser.country=TR</lynse.test.locale>
 
     <!-- Error Prone's warnings fail no build, but cost 40% of the compiler's time. The profile "warnings" adds them. -->
     <lynse.errorprone.warnings>-XepDisableAllWarnings</lynse.errorprone.warnings>
@@ -300,7 +302,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${lynse.test.jvm} ${lynse.test.jit}</argLine>
+          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>${lynse.test.classes}</include>
@@ -337,7 +339,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${lynse.test.jvm} ${lynse.test.jit}</argLine>
+          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The runnable jar has a classifier, so that tests can depend on the plain classes. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -435,7 +437,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${lynse.errorprone.warnings} -XepExcludedPaths:.*/target/generated-.* -Xep:RemoveUnusedImports:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-Xplugin:ErrorProne ${lynse.errorprone.warnings} -XepExcludedPaths:.*/target/generated-.* -Xep:RemoveUnusedImports:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

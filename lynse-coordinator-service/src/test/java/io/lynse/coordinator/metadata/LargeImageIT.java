@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -89,6 +90,7 @@ class LargeImageIT {
             }
             long applied = System.nanoTime();
             System.out.printf(
+                    Locale.ROOT,
                     "image %s: %,d bytes on the wire (encoded in %d ms, decoded in %d ms), %,d on"
                         + " disk (written in %d ms, read in %d ms); a record applied in %d us%n",
                     label,

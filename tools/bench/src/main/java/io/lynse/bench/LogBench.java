@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -55,6 +56,7 @@ final class LogBench {
             long[] sorted = times.stream().flatMapToLong(Arrays::stream).sorted().toArray();
             double done = (double) sorted.length * rows;
             System.out.printf(
+                    Locale.ROOT,
                     "%3d rows x %d bytes, %d writers: %,9.0f rows/s %,7.0f entries/s p50 %.0f us"
                             + " p99 %.0f us, CPU %.2f us/row%n",
                     rows,

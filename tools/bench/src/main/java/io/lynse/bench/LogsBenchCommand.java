@@ -199,8 +199,12 @@ final class LogsBenchCommand implements Callable<Integer> {
                                 : SCRATCH_BYTES_PER_EVENT);
         if (Files.getFileStore(directory).getUsableSpace() < scratchBytes) {
             throw new BenchFailedException(
-                    "%d events need %.0f MB in %s. Choose another disk with --scratch."
-                            .formatted(events, scratchBytes / MB, directory.getParent()));
+                    String.format(
+                            Locale.ROOT,
+                            "%d events need %.0f MB in %s. Choose another disk with --scratch.",
+                            events,
+                            scratchBytes / MB,
+                            directory.getParent()));
         }
         measure(Path.of(home, "bin/lynse"), directory);
         if (!json) System.out.println("\n" + table);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,10 +95,14 @@ class AdoptCommandIT {
                 .isEqualTo(2_016);
         assertThat(out.toString().lines())
                 .containsExactly(
-                        "db/c: %,d rows copied, 0 already present, 1 deleted rows skipped"
-                                .formatted(ROWS),
-                        "verified db/c: %,d rows in the source, %<,d in the destination"
-                                .formatted(ROWS));
+                        String.format(
+                                Locale.ROOT,
+                                "db/c: %,d rows copied, 0 already present, 1 deleted rows skipped",
+                                ROWS),
+                        String.format(
+                                Locale.ROOT,
+                                "verified db/c: %,d rows in the source, %<,d in the destination",
+                                ROWS));
         assertThat(err.toString())
                 .containsSubsequence("(0%)", "(40%)", "(80%)", "(100%)", "indexing db/c: HNSW-L2")
                 .doesNotContain("warning");
@@ -166,7 +171,8 @@ class AdoptCommandIT {
         assertThat(storedIds.stream().sorted().toList()).isEqualTo(LIVE_IDS);
         assertThat(err.toString()).contains("(100%)");
         assertThat(out.toString())
-                .contains("984 rows copied, %,d already present".formatted(1_516));
+                .contains(
+                        String.format(Locale.ROOT, "984 rows copied, %,d already present", 1_516));
     }
 
     /** Rows may exist after a 504, so only idempotent requests are retried then. */

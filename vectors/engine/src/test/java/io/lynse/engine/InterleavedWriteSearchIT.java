@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -139,6 +140,7 @@ class InterleavedWriteSearchIT {
                             .sorted()
                             .toArray();
             System.out.printf(
+                    Locale.ROOT,
                     "%s, %,d rows, %,d rounds: p50 of a search %.3f ms, idle %.3f ms, ratio %.2f"
                             + " (%.2f to %.2f); %d flushes%n",
                     mode,

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Random;
 
 /**
@@ -60,7 +61,7 @@ class FloatReaderPropertyTest {
                         case 0 -> Float.toString(f);
                         case 1 -> Double.toString(f);
                         case 2 -> "0." + random.nextInt(1_000_000);
-                        case 3 -> "%.6f".formatted(random.nextGaussian() / 20);
+                        case 3 -> String.format(Locale.ROOT, "%.6f", random.nextGaussian() / 20);
                         case 4 -> new BigDecimal(midpoint).toString();
                         case 5 ->
                                 new BigDecimal(midpoint)

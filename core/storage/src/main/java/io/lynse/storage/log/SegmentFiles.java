@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executor;
 
 /**
@@ -53,7 +54,7 @@ final class SegmentFiles {
     }
 
     static String name(long sequence) {
-        return "%010d%s".formatted(sequence, SUFFIX);
+        return String.format(Locale.ROOT, "%010d%s", sequence, SUFFIX);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -49,8 +50,11 @@ final class CatchUpCost implements Benchmark {
         return List.of(
                 Measurement.atMost(
                         TARGET_SECONDS,
-                        "%,d rows missed, %d writes per second: time to catch up"
-                                .formatted(STEPS * STEP_ROWS, WRITES_PER_SECOND),
+                        String.format(
+                                Locale.ROOT,
+                                "%,d rows missed, %d writes per second: time to catch up",
+                                STEPS * STEP_ROWS,
+                                WRITES_PER_SECOND),
                         fromLog.seconds,
                         "s"),
                 Measurement.atMost(0, "rebuilds from a snapshot", fromLog.rebuilt ? 1 : 0, ""),

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -48,8 +49,10 @@ class CostsRun {
             List<Measurement> results =
                     measure(benchmark.getValue(), directory.resolve(benchmark.getKey()));
             System.out.printf(
+                    Locale.ROOT,
                     "%n| %s, %.0f s | measured | target |%n|---|---|---|%n",
-                    benchmark.getKey(), (System.nanoTime() - start) / 1e9);
+                    benchmark.getKey(),
+                    (System.nanoTime() - start) / 1e9);
             results.forEach(System.out::println);
             measurements.addAll(results);
         }

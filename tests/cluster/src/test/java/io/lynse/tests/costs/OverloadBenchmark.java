@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -61,7 +62,10 @@ final class OverloadBenchmark implements Benchmark {
             return List.of(
                     Measurement.atMost(
                             0,
-                            "promotions in %.1f minutes of full load".formatted(seconds / 60),
+                            String.format(
+                                    Locale.ROOT,
+                                    "promotions in %.1f minutes of full load",
+                                    seconds / 60),
                             cluster.epochSum() - epochs,
                             ""),
                     Measurement.informational(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -142,8 +143,12 @@ final class FaultInjector {
             }
         }
         errors.add(
-                "%8.3f s  %s found no healthy %s"
-                        .formatted(elapsedSeconds(), fault.kind(), fault.victim()));
+                String.format(
+                        Locale.ROOT,
+                        "%8.3f s  %s found no healthy %s",
+                        elapsedSeconds(),
+                        fault.kind(),
+                        fault.victim()));
     }
 
     private boolean claim(Member member) {
@@ -162,8 +167,11 @@ final class FaultInjector {
             throws IOException, InterruptedException {
         if (!member.node().isAlive()) {
             errors.add(
-                    "%8.3f s  %s exited unexpectedly"
-                            .formatted(elapsedSeconds(), member.node().name()));
+                    String.format(
+                            Locale.ROOT,
+                            "%8.3f s  %s exited unexpectedly",
+                            elapsedSeconds(),
+                            member.node().name()));
         }
         Duration duration = Duration.ofMillis(fault.durationMillis());
         Victim victim = fault.victim();
@@ -284,7 +292,12 @@ final class FaultInjector {
 
     private void log(Member member, Victim victim, String description) {
         history.add(
-                "%8.3f s  %s (%s) %s"
-                        .formatted(elapsedSeconds(), member.node().name(), victim, description));
+                String.format(
+                        Locale.ROOT,
+                        "%8.3f s  %s (%s) %s",
+                        elapsedSeconds(),
+                        member.node().name(),
+                        victim,
+                        description));
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -82,8 +83,11 @@ class FaultsRun {
         long start = System.nanoTime();
         FaultTrial.Result verdict = new FaultTrial(environment, cluster, seed).run(RUN_DURATION);
         System.out.printf(
+                Locale.ROOT,
                 "seed %d: %s; %.0f s%n",
-                seed, verdict.summary(), (System.nanoTime() - start) / 1e9);
+                seed,
+                verdict.summary(),
+                (System.nanoTime() - start) / 1e9);
         Files.write(
                 directory.resolve("run-" + seed + ".txt"),
                 Stream.of(List.of(verdict.summary()), verdict.faults(), verdict.violations())

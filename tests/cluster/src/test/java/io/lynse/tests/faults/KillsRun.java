@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -374,24 +375,25 @@ class KillsRun {
     }
 
     private static String tableRow(Outage outage, List<Round> rounds) {
-        return "| %s | %d | %d | %.1f s | %d | %s | %s | %s | %s | %d |"
-                .formatted(
-                        outage,
-                        rounds.size(),
-                        rounds.stream().filter(Round::wasRaftLeader).count(),
-                        outage.gapMaxSeconds(),
-                        rounds.stream().filter(round -> round.exceedsTarget(outage)).count(),
-                        gaps(rounds, Round::writes),
-                        gaps(rounds, Round::reads),
-                        gaps(rounds, Round::searches),
-                        outage.affectsCoordinator() ? "-" : gaps(rounds, Round::others),
-                        rounds.stream().mapToInt(round -> round.failures().size()).sum());
+        return String.format(
+                Locale.ROOT,
+                "| %s | %d | %d | %.1f s | %d | %s | %s | %s | %s | %d |",
+                outage,
+                rounds.size(),
+                rounds.stream().filter(Round::wasRaftLeader).count(),
+                outage.gapMaxSeconds(),
+                rounds.stream().filter(round -> round.exceedsTarget(outage)).count(),
+                gaps(rounds, Round::writes),
+                gaps(rounds, Round::reads),
+                gaps(rounds, Round::searches),
+                outage.affectsCoordinator() ? "-" : gaps(rounds, Round::others),
+                rounds.stream().mapToInt(round -> round.failures().size()).sum());
     }
 
     /** Formats the longest and the median gap. */
     private static String gaps(List<Round> rounds, ToDoubleFunction<Round> gap) {
         double[] sorted = rounds.stream().mapToDouble(gap).sorted().toArray();
         double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-        return "%.2f; %.2f s".formatted(sorted[sorted.length - 1], median);
+        return String.format(Locale.ROOT, "%.2f; %.2f s", sorted[sorted.length - 1], median);
     }
 }

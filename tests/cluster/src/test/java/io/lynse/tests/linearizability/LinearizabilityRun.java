@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 
@@ -56,8 +57,12 @@ class LinearizabilityRun {
 
         String failure = record.check(directory).orElse(null);
         System.out.printf(
+                Locale.ROOT,
                 "seed %d: %s; run %.1f s, checked %.1f s%n",
-                seed, record.summary(), (runEnd - start) / 1e9, (System.nanoTime() - runEnd) / 1e9);
+                seed,
+                record.summary(),
+                (runEnd - start) / 1e9,
+                (System.nanoTime() - runEnd) / 1e9);
         return failure != null ? failure : findUndetectedMutation(record.history(), seed);
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -157,10 +158,11 @@ final class OwnerFaultInjector {
 
     private void log(int owner, String event) {
         history.add(
-                "%8.3f s  %s %s"
-                        .formatted(
-                                (System.nanoTime() - startNanos) / 1e9,
-                                ProxyNetwork.name(owner),
-                                event));
+                String.format(
+                        Locale.ROOT,
+                        "%8.3f s  %s %s",
+                        (System.nanoTime() - startNanos) / 1e9,
+                        ProxyNetwork.name(owner),
+                        event));
     }
 }

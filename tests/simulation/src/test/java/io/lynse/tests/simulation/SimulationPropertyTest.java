@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -147,6 +148,7 @@ class SimulationPropertyTest {
         long[] sorted = runs.stream().mapToLong(count).sorted().toArray();
         if (sorted.length == 0) return;
         System.out.printf(
+                Locale.ROOT,
                 "%-42s per seed: mean %.2f, min %d, median %d, max %d%n",
                 label,
                 mean(runs, count),

@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation;
 
+import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
@@ -99,7 +100,7 @@ public final class World {
     public void trace(long code, Supplier<String> text) {
         hash = (hash ^ now) * 0x100000001b3L;
         hash = (hash ^ code) * 0x100000001b3L;
-        if (printTrace) System.out.printf("%10.3f ms  %s%n", now / 1e6, text.get());
+        if (printTrace) System.out.printf(Locale.ROOT, "%10.3f ms  %s%n", now / 1e6, text.get());
     }
 
     public long hash() {

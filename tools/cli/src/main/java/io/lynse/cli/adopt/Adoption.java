@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -173,11 +174,13 @@ public final class Adoption {
     private static void requireAgreement(List<Comparison> comparisons) {
         if (comparisons.stream().allMatch(Comparison::agrees)) return;
         throw new AdoptionFailedException(
-                ("verification failed: the destination lacks %,d items and has %,d duplicates. Keep"
-                     + " the source. If items are missing, stop the writes to the source, check the"
-                     + " warnings above, and run the same command again.")
-                        .formatted(
-                                comparisons.stream().mapToLong(Comparison::missing).sum(),
-                                comparisons.stream().mapToLong(Comparison::duplicates).sum()));
+                String.format(
+                        Locale.ROOT,
+                        "verification failed: the destination lacks %,d items and has %,d"
+                            + " duplicates. Keep the source. If items are missing, stop the writes"
+                            + " to the source, check the warnings above, and run the same command"
+                            + " again.",
+                        comparisons.stream().mapToLong(Comparison::missing).sum(),
+                        comparisons.stream().mapToLong(Comparison::duplicates).sum()));
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
+import java.util.Locale;
 
 /**
  * A multiset of strings that uses no heap. It is a hash table with linear probing in a mapped
@@ -122,9 +123,13 @@ final class HashCounts implements AutoCloseable {
             }
         } catch (IOException failure) {
             throw new AdoptionFailedException(
-                    ("cannot write a temporary file of %,d bytes: %s. Choose another directory with"
-                         + " LYNSE_JAVA_OPTS=-Djava.io.tmpdir=DIR, and run the command again.")
-                            .formatted(bytes, failure));
+                    String.format(
+                            Locale.ROOT,
+                            "cannot write a temporary file of %,d bytes: %s. Choose another"
+                                + " directory with LYNSE_JAVA_OPTS=-Djava.io.tmpdir=DIR, and run"
+                                + " the command again.",
+                            bytes,
+                            failure));
         }
     }
 }

@@ -12,6 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -174,9 +175,11 @@ final class StreamCopy {
             if (refused == 0) return;
             listener.onWarning(
                     name,
-                    ("the destination refused %,d events. An event may have 8 MiB as JSON, and a"
-                                    + " shard group may have 1,000 streams")
-                            .formatted(refused));
+                    String.format(
+                            Locale.ROOT,
+                            "the destination refused %,d events. An event may have 8 MiB as JSON,"
+                                + " and a shard group may have 1,000 streams",
+                            refused));
         }
 
         /** Returns the number of refused events. They must not stop the copy of the others. */

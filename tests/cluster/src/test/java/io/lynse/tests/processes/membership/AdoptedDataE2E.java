@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -250,8 +251,13 @@ class AdoptedDataE2E {
     }
 
     private static String verified(String subject, int count, String kind) {
-        return "verified %s: %,d %s in the source, %,d in the destination"
-                .formatted(subject, count, kind, count);
+        return String.format(
+                Locale.ROOT,
+                "verified %s: %,d %s in the source, %,d in the destination",
+                subject,
+                count,
+                kind,
+                count);
     }
 
     private static LynseProcess adopt(String name, Path directory, Api source, Api destination)

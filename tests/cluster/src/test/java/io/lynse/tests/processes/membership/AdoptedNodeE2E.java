@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -54,7 +55,7 @@ class AdoptedNodeE2E {
         assertThat(adopt(node, cluster))
                 .contains(
                         "grown/packages: "
-                                + String.format("%,d", ROWS)
+                                + String.format(Locale.ROOT, "%,d", ROWS)
                                 + " rows copied, 0 already present, 1 deleted rows skipped",
                         "grown/not-used-yet: 0 rows copied");
         List<Object> sampleIds = List.of(0, ROWS - 2, "named");
@@ -89,7 +90,7 @@ class AdoptedNodeE2E {
         assertThat(adopt(node, cluster))
                 .contains(
                         "grown/packages: 1 rows copied, "
-                                + String.format("%,d", ROWS)
+                                + String.format(Locale.ROOT, "%,d", ROWS)
                                 + " already present");
         assertThat(rows(cluster, List.of(7)).at("/2/0/newer").asBoolean()).isTrue();
         assertThat(cluster.call("/list_deleted_ids", PACKAGES).path("ids").toString())
@@ -118,8 +119,10 @@ class AdoptedNodeE2E {
         assertThat(adopt(cluster, node))
                 .contains(
                         "(100%)",
-                        "grown/packages: %,d rows copied, 2 already present, 1 deleted"
-                                .formatted(ROWS - 2),
+                        String.format(
+                                Locale.ROOT,
+                                "grown/packages: %,d rows copied, 2 already present, 1 deleted",
+                                ROWS - 2),
                         "grown/not-used-yet: 0 rows copied");
         var ids = new ArrayList<Object>(List.of("named"));
         for (int row = 0; row < ROWS - 1; row++) ids.add(row);

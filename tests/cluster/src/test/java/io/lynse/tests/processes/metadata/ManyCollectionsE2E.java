@@ -17,6 +17,7 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -77,8 +78,10 @@ class ManyCollectionsE2E {
         second.start().awaitReady();
         long ready = System.nanoTime();
         System.out.printf(
+                Locale.ROOT,
                 "%,d collections: a new coordinator was ready after %.1f s%n",
-                COLLECTIONS, (ready - start) / 1e9);
+                COLLECTIONS,
+                (ready - start) / 1e9);
 
         assertThat(names(second)).hasSize(COLLECTIONS);
         JsonNode tables = second.api().get("/cluster_info").orFail("/cluster_info").params();

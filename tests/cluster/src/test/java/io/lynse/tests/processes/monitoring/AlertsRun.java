@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -328,6 +329,6 @@ class AlertsRun {
     }
 
     private static String report(@Nullable Double seconds) {
-        return seconds == null ? "**never**" : "%.0f s".formatted(seconds);
+        return seconds == null ? "**never**" : String.format(Locale.ROOT, "%.0f s", seconds);
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -41,6 +42,7 @@ class CatalogSimulationPropertyTest {
                         .mapToObj(CatalogSimulationPropertyTest::runSeed)
                         .toList();
         System.out.printf(
+                Locale.ROOT,
                 "catalogs: per seed %.0f operations, %.0f ids, %.0f faults, %.0f messages%n",
                 runs.stream().mapToLong(run -> run.world.counts.operations).average().orElse(0),
                 runs.stream().mapToLong(run -> run.oracle.allocatedIdCount).average().orElse(0),

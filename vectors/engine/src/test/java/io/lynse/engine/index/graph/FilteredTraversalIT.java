@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -91,7 +92,12 @@ class FilteredTraversalIT {
                 }
                 double recall = (double) hits / K / QUERIES;
                 System.out.printf(
-                        "%s %s, %s: recall %.3f%n", data, metric, filter.getKey(), recall);
+                        Locale.ROOT,
+                        "%s %s, %s: recall %.3f%n",
+                        data,
+                        metric,
+                        filter.getKey(),
+                        recall);
                 assertThat(recall).as(filter.getKey()).isGreaterThanOrEqualTo(0.95);
             }
         }

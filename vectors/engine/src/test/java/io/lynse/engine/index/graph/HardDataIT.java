@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -133,6 +134,7 @@ class HardDataIT {
                         .noneMatch(hit -> hit == own)) lost++;
             }
             System.out.printf(
+                    Locale.ROOT,
                     "%s %s: beam factor %.1f, %d rows lost, recall %s%n",
                     data,
                     mode,

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
@@ -92,8 +93,10 @@ class GraphHeapEstimateIT {
                                         .size())
                         .isEqualTo(10);
                 System.out.printf(
+                        Locale.ROOT,
                         "%,d rows in a heap of %,d bytes: all done%n",
-                        rows, Runtime.getRuntime().maxMemory());
+                        rows,
+                        Runtime.getRuntime().maxMemory());
             }
             Reference.reachabilityFence(requests);
         }

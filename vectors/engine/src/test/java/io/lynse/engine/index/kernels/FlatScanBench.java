@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executors;
 
@@ -96,8 +97,11 @@ final class FlatScanBench {
         long startNanos = System.nanoTime();
         vectors.prepare(() -> false);
         System.out.printf(
+                Locale.ROOT,
                 "%d x %d, cold quantization took %.1f ms%n",
-                vectors.rows(), dimension, (System.nanoTime() - startNanos) / 1e6);
+                vectors.rows(),
+                dimension,
+                (System.nanoTime() - startNanos) / 1e6);
         MemorySegment codes = vectors.quantized().memory();
         MemorySegment large = Arena.global().allocate(256L << 20, 64).fill((byte) 1);
         var serial = FlatScanner.singleThreaded();
@@ -268,6 +272,7 @@ final class FlatScanBench {
         double wall = median(variant.wallMillis);
         double cpu = median(variant.cpuMillis);
         System.out.printf(
+                Locale.ROOT,
                 "%-26s wall %8.3f ms  cpu %8.3f ms  %8.1f queries/s (wall) %8.1f (cpu)  %6.1f GB/s"
                         + " (cpu)%n",
                 name,
