@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks that Lynse runs outside this checkout. The area "release" of .ci/full runs both checks.
-#   check.sh archive   unpacks the archive that mvn package has built, and runs the demo, every server and prepare
+#   check.sh archive   unpacks the archive that mvn -Pfull package has built, and runs the demo, every server and prepare
 #   check.sh clone     clones the current commit, and runs the demo, which builds its jars
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -136,7 +136,7 @@ create_runtime() { # DIRECTORY: a Java runtime without a compiler
 
 check_archive() {
   local archives=("$root"/tools/release/target/lynse-*.tar.gz) home file
-  [ -f "${archives[0]}" ] || fail 'the archive is not built: run mvn -DskipTests package'
+  [ -f "${archives[0]}" ] || fail 'the archive is not built: run ./mvnw -Pfull -DskipTests package'
   home="$work/with spaces/$(basename "${archives[0]}" .tar.gz)"
   mkdir "$work/with spaces"
   tar -xzf "${archives[0]}" -C "$work/with spaces"
@@ -173,8 +173,8 @@ check_archive() {
 }
 
 check_clone() {
-  git clone --quiet --depth 1 "file://$root" "$work/clone"
-  cd "$work/clone"
+  git clone --quiet --depth 1 "file://$root" "$work/a clone"
+  cd "$work/a clone"
   run_demo bin/lynse
   grep -q '^  \[.*\] lynse-vector-engine$' "$work/demo.log" || fail 'the demo did not show the steps of its build'
   [ -z "$(find . -path './*/target/classes')" ] || fail 'the quick build left classes that mvn verify would not check'

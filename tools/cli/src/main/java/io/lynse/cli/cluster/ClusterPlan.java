@@ -35,6 +35,14 @@ public record ClusterPlan(int firstPort, Path directory, @Nullable QdrantPorts q
         public Node {
             arguments = List.copyOf(arguments);
         }
+
+        String uri() {
+            return ClusterPlan.uri(port);
+        }
+
+        boolean isInitialPrimary() {
+            return name.endsWith("-primary");
+        }
     }
 
     /** The ports of the Qdrant-compatible API. */

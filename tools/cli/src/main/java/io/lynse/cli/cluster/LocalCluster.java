@@ -10,12 +10,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -34,27 +34,19 @@ public final class LocalCluster implements AutoCloseable {
 
     private final ClusterPlan plan;
     private final Watchdog watchdog;
-    private final List<Running> running = new ArrayList<>();
+    private final Path launcher;
+    private final Map<ClusterPlan.Node, Process> processes = new LinkedHashMap<>();
     private volatile boolean closing;
-
-    private record Running(ClusterPlan.Node node, Process process) {}
 
     /**
      * A node process that has exited.
      *
      * @param description a message with the node's name, its exit code and the end of its log
      */
-    public record NodeExit(String name, int exitCode, String description) {
+    public record NodeExit(String name, int exitCode, String description) {}
 
-        private static final Set<Integer> SIGINT_SIGTERM = Set.of(130, 143);
-
-        /** Returns whether the node exited on SIGINT or SIGTERM, for example because of Ctrl-C. */
-        public boolean wasRequested() {
-            return SIGINT_SIGTERM.contains(exitCode);
-        }
-    }
-
-    private LocalCluster(ClusterPlan plan, Watchdog watchdog) {
+    private LocalCluster(ClusterPlan plan, Path launcher, Watchdog watchdog) {
+        this.launcher = launcher;
         this.plan = plan;
         this.watchdog = watchdog;
     }
@@ -67,12 +59,12 @@ public final class LocalCluster implements AutoCloseable {
      * @throws CommandFailedException if a port is in use
      */
     public static LocalCluster start(ClusterPlan plan, Path launcher) throws IOException {
-        var cluster = new LocalCluster(plan, Watchdog.start(plan.directory()));
+        var cluster = new LocalCluster(plan, launcher, Watchdog.start(plan.directory()));
         try {
             checkPortsFree(plan);
             Files.createDirectories(plan.directory());
             Files.writeString(plan.configFile(), plan.configJson());
-            for (ClusterPlan.Node node : plan.nodes()) cluster.start(node, launcher);
+            for (ClusterPlan.Node node : plan.nodes()) cluster.start(node);
             return cluster;
         } catch (IOException | RuntimeException failure) {
             cluster.close();
@@ -80,7 +72,9 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private synchronized void start(ClusterPlan.Node node, Path launcher) throws IOException {
+    /** Starts or restarts a node, unless the cluster is closing. */
+    synchronized void start(ClusterPlan.Node node) throws IOException {
+        if (closing) return;
         var command = new ArrayList<String>();
         command.add(launcher.toString());
         command.addAll(node.arguments());
@@ -89,12 +83,12 @@ public final class LocalCluster implements AutoCloseable {
                 new ProcessBuilder(command)
                         .directory(plan.directory().toFile())
                         .redirectErrorStream(true)
-                        .redirectOutput(log.toFile());
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         prepareEnvironment(builder.environment());
         Process process = builder.start();
         process.getOutputStream().close();
-        watchdog.watch(process.toHandle());
-        running.add(new Running(node, process));
+        processes.put(node, process);
+        watchdog.watch(processes.values());
     }
 
     // Settings for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT and so on) must not affect
@@ -114,17 +108,22 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the first node that has exited, if any. */
     public synchronized Optional<NodeExit> firstExit() {
-        return running.stream()
-                .filter(node -> !node.process().isAlive())
+        return processes.keySet().stream()
+                .filter(node -> !isAlive(node))
                 .findFirst()
                 .map(this::describe);
     }
 
-    /** Calls the listener asynchronously, once for each node that exits or has already exited. */
-    public synchronized void onExit(Consumer<NodeExit> listener) {
-        for (Running node : running) {
-            var _ = node.process().onExit().thenAccept(process -> listener.accept(describe(node)));
-        }
+    boolean isAlive(ClusterPlan.Node node) {
+        return process(node).isAlive();
+    }
+
+    int exitCode(ClusterPlan.Node node) {
+        return process(node).exitValue();
+    }
+
+    private synchronized Process process(ClusterPlan.Node node) {
+        return Objects.requireNonNull(processes.get(node));
     }
 
     /** Returns whether {@link #close} has been called. */
@@ -132,12 +131,10 @@ public final class LocalCluster implements AutoCloseable {
         return closing;
     }
 
-    private NodeExit describe(Running node) {
-        int exitCode = node.process().exitValue();
+    private NodeExit describe(ClusterPlan.Node node) {
+        int exitCode = exitCode(node);
         return new NodeExit(
-                node.node().name(),
-                exitCode,
-                describe(node.node(), "exited (exit code " + exitCode + ")"));
+                node.name(), exitCode, describe(node, "exited (exit code " + exitCode + ")"));
     }
 
     /** Returns a message with the node's name, the given event and the end of its log. */
@@ -166,10 +163,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private synchronized void stopAll() {
-        running.forEach(node -> node.process().destroy());
+        processes.values().forEach(Process::destroy);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
-        running.forEach(node -> awaitExitOrKill(deadline, node.process()));
-        running.clear();
+        processes.values().forEach(process -> awaitExitOrKill(deadline, process));
         deleteDirectory(plan.directory());
         watchdog.close();
     }
@@ -199,8 +195,13 @@ public final class LocalCluster implements AutoCloseable {
                 probe(node.port());
             } catch (IOException taken) {
                 throw new CommandFailedException(
-                        "port %d for %s is already in use (%s): stop the process that uses it, or choose another first port with --port"
-                                .formatted(node.port(), node.name(), taken.getMessage()),
+                        String.format(
+                                Locale.ROOT,
+                                "port %d for %s is already in use (%s): stop the process that uses"
+                                    + " it, or choose another first port with --port",
+                                node.port(),
+                                node.name(),
+                                taken.getMessage()),
                         taken);
             }
         }

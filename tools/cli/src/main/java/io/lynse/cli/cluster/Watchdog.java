@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.stream.Collectors;
 
 /**
  * A small shell process that cleans up if this JVM is killed with SIGKILL. It reads process ids and
@@ -21,7 +23,7 @@ final class Watchdog implements AutoCloseable {
             pids='' folder=''
             while read -r word rest; do
               case $word in
-                node) pids="$pids $rest" ;;
+                nodes) pids=$rest ;;
                 folder) folder=$rest ;;
                 dismiss) exit 0 ;;
               esac
@@ -61,8 +63,13 @@ final class Watchdog implements AutoCloseable {
         return watchdog;
     }
 
-    void watch(ProcessHandle node) {
-        commands.println("node " + node.pid());
+    /** Replaces the watched processes, because the id of an exited process can be reused. */
+    void watch(Collection<Process> nodes) {
+        commands.println(
+                nodes.stream()
+                        .filter(Process::isAlive)
+                        .map(node -> Long.toString(node.pid()))
+                        .collect(Collectors.joining(" ", "nodes ", "")));
     }
 
     /** Stops the watchdog without cleaning up. */

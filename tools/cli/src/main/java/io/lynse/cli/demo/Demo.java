@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Runs the steps of the demo: wait for the nodes, load, search and measure. {@link DemoCommand}
@@ -82,14 +83,22 @@ final class Demo {
     void print(DemoResults results) {
         Queries queries = data.queries();
         out.printf(
+                Locale.ROOT,
                 "%n  recall@10   %.4f   (%d queries against the ground truth)%n",
-                results.recallAt10(), queries.count());
+                results.recallAt10(),
+                queries.count());
         out.printf(
+                Locale.ROOT,
                 "  ingest      %,.0f vectors/s acknowledged   (%d connections, batches of %,d)%n",
-                results.ingestRowsPerSecond(), Loader.CONNECTIONS, Loader.BATCH_ROWS);
+                results.ingestRowsPerSecond(),
+                Loader.CONNECTIONS,
+                Loader.BATCH_ROWS);
         out.printf(
+                Locale.ROOT,
                 "  search      p50 %.1f ms on one connection, %,.0f searches/s on %d%n",
-                results.searchP50Millis(), results.searchQps(), SearchBenchmark.CONNECTIONS);
+                results.searchP50Millis(),
+                results.searchQps(),
+                SearchBenchmark.CONNECTIONS);
     }
 
     /**
@@ -115,20 +124,25 @@ final class Demo {
                         + " \"%s\", \"collection_name\": \"%s\", \"n\": 1}'%n",
                 uri, TARGET.database(), TARGET.collection());
         out.printf(
-                "  curl -s %s/search -H 'content-type: application/json' -d @%s%n",
-                uri, searchFile());
+                "  curl -s %s/search -H 'content-type: application/json' -d '@%s'%n",
+                uri, searchFile().toString().replace("'", "'\\''"));
         out.printf("  bin/lynse query --url %s 'level=error | stats count by host'%n", uri);
         out.printf("  bin/lynse tail --url %s%n", uri);
         ClusterPlan.QdrantPorts qdrant = plan.qdrantPorts();
         if (qdrant == null) {
             out.printf(
+                    Locale.ROOT,
                     "%nThe Qdrant-compatible API is off, because port %d or %d is in use.%n",
-                    ClusterPlan.QdrantPorts.USUAL.http(), ClusterPlan.QdrantPorts.USUAL.grpc());
+                    ClusterPlan.QdrantPorts.USUAL.http(),
+                    ClusterPlan.QdrantPorts.USUAL.grpc());
         } else {
             out.printf(
+                    Locale.ROOT,
                     "%nQdrant-compatible API: http://127.0.0.1:%d, and gRPC on port %d%n",
-                    qdrant.http(), qdrant.grpc());
+                    qdrant.http(),
+                    qdrant.grpc());
             out.printf(
+                    Locale.ROOT,
                     "  curl -s http://127.0.0.1:%d/collections/packages/points/query"
                             + " -H 'content-type: application/json'"
                             + " -d '{\"query\": 1, \"limit\": 3, \"with_payload\": true}'%n",
@@ -187,8 +201,12 @@ final class Demo {
             probes.forEach(LynseClient::close);
         }
         progress.done(
-                "Started %d nodes in %.1f s: a coordinator, two shard groups of primary and replica"
-                        .formatted(all, (System.nanoTime() - start) / 1e9));
+                String.format(
+                        Locale.ROOT,
+                        "Started %d nodes in %.1f s: a coordinator, two shard groups of primary and"
+                            + " replica",
+                        all,
+                        (System.nanoTime() - start) / 1e9));
     }
 
     private void loadForQdrant(LynseClient client) throws IOException {
@@ -203,7 +221,12 @@ final class Demo {
     }
 
     private double load(LynseClient client) throws IOException, InterruptedException {
-        String step = "Loading %,d vectors of %d dimensions".formatted(data.rows(), data.dim());
+        String step =
+                String.format(
+                        Locale.ROOT,
+                        "Loading %,d vectors of %d dimensions",
+                        data.rows(),
+                        data.dim());
         progress.start(step);
         SampleCollections.createIfAbsent(client, TARGET, data.dim(), "float32");
         double rate =
@@ -212,10 +235,18 @@ final class Demo {
                                 data,
                                 rows ->
                                         progress.update(
-                                                "%s: %,d acknowledged".formatted(step, rows)));
+                                                String.format(
+                                                        Locale.ROOT,
+                                                        "%s: %,d acknowledged",
+                                                        step,
+                                                        rows)));
         progress.done(
-                "Loaded %,d vectors of %d dimensions: %,.0f per second"
-                        .formatted(data.rows(), data.dim(), rate));
+                String.format(
+                        Locale.ROOT,
+                        "Loaded %,d vectors of %d dimensions: %,.0f per second",
+                        data.rows(),
+                        data.dim(),
+                        rate));
         return rate;
     }
 }

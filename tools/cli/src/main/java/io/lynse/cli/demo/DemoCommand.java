@@ -3,6 +3,7 @@ package io.lynse.cli.demo;
 import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.cluster.ClusterPlan;
 import io.lynse.cli.cluster.LocalCluster;
+import io.lynse.cli.cluster.NodeSupervisor;
 import io.lynse.cli.dataset.DatasetDirectory;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 
 /** Starts a cluster on this machine, loads real data and searches it. */
 @Command(
@@ -81,9 +81,13 @@ public final class DemoCommand implements Callable<Integer> {
             DemoResults results = demo.run();
             demo.print(results);
             demo.showLogs();
-            if (!once) runUntilInterrupted(demo, cluster);
+            if (!once) {
+                demo.printAddresses();
+                NodeSupervisor.superviseAll(plan, cluster, System.out::println);
+                return INTERRUPTED;
+            }
             cluster.close();
-            if (once) System.out.println(results.toJson());
+            System.out.println(results.toJson());
             return 0;
         } catch (RuntimeException failure) {
             progress.interrupt();
@@ -116,19 +120,6 @@ public final class DemoCommand implements Callable<Integer> {
         return !once && LocalCluster.areFree(ClusterPlan.QdrantPorts.USUAL)
                 ? plan.withQdrant(ClusterPlan.QdrantPorts.USUAL)
                 : plan;
-    }
-
-    // The user may kill a node on purpose. Report the exit and keep the other nodes running.
-    private static void runUntilInterrupted(Demo demo, LocalCluster cluster)
-            throws InterruptedException {
-        demo.printAddresses();
-        cluster.onExit(
-                exit -> {
-                    if (!exit.wasRequested()) {
-                        System.out.println(System.lineSeparator() + exit.description());
-                    }
-                });
-        new CountDownLatch(1).await(); // until Ctrl-C or SIGTERM ends this process
     }
 
     private static RuntimeException withNodeExit(RuntimeException failure, LocalCluster cluster) {

@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 
 /** Prints a few example searches, so that the user can judge the results. */
 final class ExampleSearches {
@@ -47,8 +48,12 @@ final class ExampleSearches {
     static String formatHit(SearchHit hit) {
         String name = hit.fields().getOrDefault("name", "id " + hit.id());
         String text =
-                "      %.3f  %-28s %s"
-                        .formatted(hit.score(), name, hit.fields().getOrDefault("description", ""))
+                String.format(
+                                Locale.ROOT,
+                                "      %.3f  %-28s %s",
+                                hit.score(),
+                                name,
+                                hit.fields().getOrDefault("description", ""))
                         .stripTrailing();
         return text.length() <= LINE_MAX ? text : text.substring(0, LINE_MAX - 3) + "...";
     }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -40,9 +41,9 @@ final class LogDemo {
     private LogDemo() {}
 
     static void run(LogsClient client, Progress progress, PrintStream out) {
-        progress.start("Loading %,d generated log events".formatted(EVENTS));
+        progress.start(String.format(Locale.ROOT, "Loading %,d generated log events", EVENTS));
         load(client, progress::update);
-        progress.done("Loaded %,d generated log events".formatted(EVENTS));
+        progress.done(String.format(Locale.ROOT, "Loaded %,d generated log events", EVENTS));
         for (String query : QUERIES) {
             ResultRows result = ResultRows.of(client.query(Map.of("q", query)).path("data"));
             var table = new StringWriter();

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.node.MissingNode;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.BindException;
@@ -22,9 +24,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /** Tests process management with a fake launcher, whose nodes only record their pid and sleep. */
 class LocalClusterIT {
@@ -82,15 +83,36 @@ class LocalClusterIT {
                 esac
                 """);
         try (LocalCluster cluster = start()) {
-            var exit = new CompletableFuture<LocalCluster.NodeExit>();
-            cluster.onExit(exit::complete);
-            LocalCluster.NodeExit ended = exit.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            LocalCluster.NodeExit ended =
+                    await().atMost(TIMEOUT)
+                            .until(cluster::firstExit, Optional::isPresent)
+                            .orElseThrow();
             assertThat(ended.name()).isEqualTo("sg0-replica");
             assertThat(ended.exitCode()).isEqualTo(7);
-            assertThat(ended.wasRequested()).isFalse();
             assertThat(ended.description())
                     .contains("sg0-replica exited (exit code 7)", "the disk is on fire");
             assertThat(cluster.firstExit()).contains(ended);
+        }
+    }
+
+    @Test
+    void stopsRestartingANodeThatKeepsExitingAndNamesItsLog() throws IOException {
+        Files.writeString(launcher, "#!/bin/sh\necho crashed\nexit 7\n");
+        var plan = new ClusterPlan(findFiveFreePorts(), data);
+        ClusterPlan.Node node = plan.nodes().getFirst();
+        var lines = new ArrayList<String>();
+        try (LocalCluster cluster = LocalCluster.start(plan, launcher)) {
+            var supervisor = new NodeSupervisor(plan, cluster, node, lines::add);
+            for (int step = 0; step < 3 * RestartPolicy.RESTARTS_MAX; step++) {
+                await().atMost(TIMEOUT)
+                        .pollDelay(Duration.ZERO)
+                        .until(() -> !cluster.isAlive(node));
+                supervisor.step(MissingNode.getInstance());
+            }
+            assertThat(Files.readAllLines(plan.logFile(node)))
+                    .hasSize(1 + RestartPolicy.RESTARTS_MAX);
+            assertThat(lines).noneMatch(line -> line.contains("crashed"));
+            assertThat(lines.getLast()).contains("code 7", plan.logFile(node).toString());
         }
     }
 
