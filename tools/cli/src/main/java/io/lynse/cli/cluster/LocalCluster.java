@@ -198,7 +198,7 @@ public final class LocalCluster implements AutoCloseable {
                         String.format(
                                 Locale.ROOT,
                                 "port %d for %s is already in use (%s): stop the process that uses"
-                                    + " it, or choose another first port with --port",
+                                        + " it, or choose another first port with --port",
                                 node.port(),
                                 node.name(),
                                 taken.getMessage()),

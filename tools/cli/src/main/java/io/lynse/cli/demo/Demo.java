@@ -204,7 +204,7 @@ final class Demo {
                 String.format(
                         Locale.ROOT,
                         "Started %d nodes in %.1f s: a coordinator, two shard groups of primary and"
-                            + " replica",
+                                + " replica",
                         all,
                         (System.nanoTime() - start) / 1e9));
     }
