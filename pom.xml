@@ -107,6 +107,7 @@
       benchmarks need C2 and override this, as do the long simulations.
     -->
     <lynse.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseSerialGC</lynse.test.jit>
+    <lynse.test.agent/> <!-- ".ci/full coverage" adds JaCoCo. -->
     <!-- Turkish has a decimal comma and a dotless i, so tests reveal code that depends on the default locale. -->
     <lynse.test.locale>-Duser.language=tr -Duser.country=TR</lynse.test.locale>
 
@@ -302,7 +303,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale}</argLine>
+          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale} ${lynse.test.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>${lynse.test.classes}</include>
@@ -339,7 +340,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale}</argLine>
+          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale} ${lynse.test.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The runnable jar has a classifier, so that tests can depend on the plain classes. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>

@@ -3,11 +3,13 @@
 
 Usage: reports.py slowest SINCE     prints the slowest classes
        reports.py timed-out SINCE   prints the failed integration test classes, if a second run of all of them is allowed
+       reports.py coverage FILE     prints each module's coverage from a JaCoCo XML report
 Reports that are older than SINCE, a Unix time, are ignored.
 """
 
 import re
 import sys
+from collections import Counter, defaultdict
 from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
@@ -98,11 +100,39 @@ def print_timed_out(since: float) -> None:
     print(",".join(classes_to_retry(reports, failure_count)))
 
 
+def coverage_table(xml: bytes, module_by_source: dict[str, str]) -> list[str]:
+    """Omits the sources that are in no module, which are generated."""
+    modules: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for package in ElementTree.fromstring(xml).iter("package"):
+        for source in package.iter("sourcefile"):
+            if module := module_by_source.get(f"{package.get('name')}/{source.get('name')}"):
+                for counter in source.iter("counter"):
+                    kind, covered = counter.attrib["type"], int(counter.attrib["covered"])
+                    modules[module].update({kind: covered + int(counter.attrib["missed"]), f"covered {kind}": covered})
+
+    def share(counts: Counter[str], kind: str) -> str:
+        return f"{counts[f'covered {kind}'] / counts[kind]:.1%}" if counts[kind] else "-"
+
+    row = "{:<30} {:>9} {:>9} {:>9} {:>9}".format
+    return [row("module", "lines", "covered", "branches", "covered")] + [
+        row(name, counts["LINE"], share(counts, "LINE"), counts["BRANCH"], share(counts, "BRANCH"))
+        for name, counts in [*sorted(modules.items()), ("total", sum(modules.values(), Counter[str]()))]
+    ]
+
+
+def print_coverage(report: Path) -> None:
+    roots = (root for module in ("*", "*/*") for root in Path().glob(f"{module}/src/main/java"))
+    modules = {str(file.relative_to(root)): str(root.parents[2]) for root in roots for file in root.rglob("*.java")}
+    print("\n".join(coverage_table(report.read_bytes(), modules)))
+
+
 if __name__ == "__main__":
     match sys.argv[1:]:
         case ["slowest", start]:
             print_slowest(float(start))
         case ["timed-out", start]:
             print_timed_out(float(start))
+        case ["coverage", path]:
+            print_coverage(Path(path))
         case _:
             sys.exit(__doc__)

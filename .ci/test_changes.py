@@ -66,3 +66,5 @@ class SelectionTest(unittest.TestCase):
         self.assertLessEqual(set(ADAPTERS), set(project.dependencies))
         self.assertIn("tests/cluster", project.with_dependents("lynse-proto"))
         self.assertNotIn("vectors/engine", project.with_dependents("logs/query"))
+        self.assertEqual(project.with_dependents("tests/oracle"), {"tests/oracle", "tests/simulation", "tests/cluster"})
+        self.assertEqual(project.with_dependents("tests/simulation"), {"tests/simulation"})

@@ -6,6 +6,7 @@ from reports import (
     Failure,
     classes_to_retry,
     count_failures,
+    coverage_table,
     is_timeout,
     parse_report,
 )
@@ -56,3 +57,21 @@ class RetryTest(unittest.TestCase):
                 </testsuite>"""
         )
         self.assertEqual(report, ClassReport("A", 1200.5, (Failure("E", "first"), Failure("F", "second"))))
+
+
+class CoverageTest(unittest.TestCase):
+    def test_sources_are_summed_by_module_without_generated_code(self) -> None:
+        xml = b"""<report><package name="p">
+            <sourcefile name="A.java">
+              <counter type="LINE" missed="1" covered="3"/><counter type="BRANCH" missed="1" covered="1"/>
+            </sourcefile>
+            <sourcefile name="B.java"><counter type="LINE" missed="4" covered="0"/></sourcefile>
+            <sourcefile name="C.java"><counter type="LINE" missed="0" covered="2"/></sourcefile>
+            <sourcefile name="Generated.java"><counter type="LINE" missed="90" covered="0"/></sourcefile>
+            <counter type="LINE" missed="95" covered="5"/>
+          </package></report>"""
+        table = coverage_table(xml, {"p/A.java": "core", "p/B.java": "core", "p/C.java": "api"})
+        self.assertEqual(
+            [" ".join(row.split()) for row in table[1:]],
+            ["api 2 100.0% 0 -", "core 8 37.5% 2 50.0%", "total 10 50.0% 2 50.0%"],
+        )
