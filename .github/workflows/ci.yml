@@ -21,12 +21,15 @@ jobs:
     container:
       image: node:22-bookworm
       options: --init --shm-size 2g
+    env:
+      # The runner shares its Docker daemon with the container. Docker 29 can refuse the older API of Debian's client.
+      DOCKER_API_VERSION: '1.44'
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}

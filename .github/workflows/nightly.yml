@@ -15,19 +15,19 @@ jobs:
     container:
       image: node:22-bookworm
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
           restore-keys: maven-
-      - run: HOME=/root ./mvnw -Pwarnings -DskipTests package
+      - run: HOME=/root ./mvnw -Pfull,warnings -DskipTests package
       # The archive includes the sources, because bin/lynse and Maven rebuild whatever is older than its sources.
       - run: tar --exclude=./.git --format=posix -cf /tmp/build.tar .
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: build
           path: /tmp/build.tar
@@ -53,6 +53,7 @@ jobs:
           - release upgrade
           - soak
           - overload
+          - coverage
     # The container is that of ci.yml. Fault injection also needs network namespaces, mounts and loop devices.
     container:
       image: node:22-bookworm
@@ -60,24 +61,24 @@ jobs:
     env:
       AREAS: ${{ matrix.areas }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The upgrade tests build earlier releases from the history.
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
           restore-keys: maven-
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: build
           path: /tmp
       - run: tar -xf /tmp/build.tar && rm /tmp/build.tar
       - if: contains(matrix.areas, 'large-demo')
         id: embeddings
-        uses: actions/cache@v4
+        uses: actions/cache@v5
         with:
           path: /root/embeddings
           key: embeddings-${{ hashFiles('samples/debian-packages/*.py', 'samples/debian-packages/requirements.txt') }}
@@ -96,6 +97,12 @@ jobs:
         run: |
           read -ra areas <<<"$AREAS"
           HOME=/root .ci/full --prebuilt "${areas[@]}"
+      - if: ${{ !cancelled() && matrix.areas == 'coverage' }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: coverage
+          path: target/coverage
+          if-no-files-found: error
       - if: failure()
         uses: ./.github/actions/keep-logs
         with:
@@ -113,7 +120,7 @@ jobs:
     env:
       AREA: ${{ matrix.area }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup

@@ -22,7 +22,7 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Check the tag and the settings
@@ -33,19 +33,19 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: ./mvnw -DskipTests package
+      - run: ./mvnw -Pfull -DskipTests package
       - run: tools/release/check.sh archive
       - name: Write the files and the notes
         run: |
           tools/release/release.py "$TAG" package target/release/files --image-prefix "$IMAGE_PREFIX"
           tools/release/release.py "$TAG" notes --base-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$TAG" >target/release/notes.md
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release
           compression-level: 0
           if-no-files-found: error
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: jars
           path: |
@@ -70,10 +70,10 @@ jobs:
     env:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: jars
       - name: Build the images
@@ -111,7 +111,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Give both architectures one tag

@@ -13,7 +13,7 @@ runs:
         $(command -v sudo) bash -c 'find . -path "*/target/*" -type f \
           \( -path "*-reports/*.txt" -o -path "*/screenshots/*" -o -name "*.log" -o -name samples.csv \) -print0 |
           tar --null --files-from - -czf logs.tar.gz'
-    - uses: actions/upload-artifact@v5
+    - uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.name }}
         path: logs.tar.gz

@@ -8,7 +8,7 @@ runs:
         distribution: temurin
         java-version: 25
     # The scripts install MinIO, SeaweedFS and actionlint with micromamba.
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     # The scripts run as root, and the checkout belongs to the runner's user.
