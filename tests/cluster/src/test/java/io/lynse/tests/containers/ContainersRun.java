@@ -10,13 +10,9 @@ import io.lynse.testkit.http.Api;
 
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
-import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
-import org.testcontainers.containers.wait.strategy.Wait;
-import org.testcontainers.images.builder.Transferable;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,24 +25,19 @@ import java.util.function.Consumer;
  */
 class ContainersRun {
 
-    private static final int PORT = 7637;
-
-    /** Generous, because the machine may be heavily loaded. */
-    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
-
     @Test
     void rowsOnVolumeSurviveContainerKill() throws IOException {
         String volume = "lynse-check-" + UUID.randomUUID();
         try {
-            try (GenericContainer<?> server =
-                    container("lynse-shard").withCreateContainerCmdModifier(mounts(volume))) {
+            try (LynseContainer server =
+                    LynseContainer.shard().withCreateContainerCmdModifier(mounts(volume))) {
                 server.start();
-                write(api(server));
+                write(server.api());
             } // Testcontainers kills it
-            try (GenericContainer<?> server =
-                    container("lynse-shard").withCreateContainerCmdModifier(mounts(volume))) {
+            try (LynseContainer server =
+                    LynseContainer.shard().withCreateContainerCmdModifier(mounts(volume))) {
                 server.start();
-                assertThat(nearest(api(server))).isEqualTo("b");
+                assertThat(nearest(server.api())).isEqualTo("b");
             }
         } finally {
             DockerClientFactory.instance().client().removeVolumeCmd(volume).exec();
@@ -59,37 +50,22 @@ class ContainersRun {
                 """
                 {"shard_groups": [{"name": "sg0", "primary": "http://shard:7637"}]}\
                 """;
-        try (Network network = Network.newNetwork();
-                GenericContainer<?> shard =
-                        container("lynse-shard").withNetwork(network).withNetworkAliases("shard");
-                GenericContainer<?> coordinator =
-                        container("lynse-coordinator")
-                                .withNetwork(network)
-                                .withEnv("LYNSE_ROLE", "coordinator")
-                                .withEnv("LYNSE_CLUSTER_CONFIG", "/etc/lynse/cluster.json")
-                                .withCopyToContainer(
-                                        Transferable.of(cluster), "/etc/lynse/cluster.json")) {
+        try (Network network = LynseContainer.newNetwork();
+                LynseContainer shard =
+                        LynseContainer.shard().withNetwork(network).withNetworkAliases("shard");
+                LynseContainer coordinator =
+                        LynseContainer.coordinator(cluster).withNetwork(network)) {
             shard.start();
             coordinator.start();
-            write(api(coordinator));
-            assertThat(nearest(api(coordinator))).isEqualTo("b");
+            write(coordinator.api());
+            assertThat(nearest(coordinator.api())).isEqualTo("b");
         }
-    }
-
-    private static GenericContainer<?> container(String image) {
-        return new GenericContainer<>(image + ":local")
-                .withExposedPorts(PORT)
-                .waitingFor(Wait.forHttp("/readyz").withStartupTimeout(STARTUP_TIMEOUT));
     }
 
     private static Consumer<CreateContainerCmd> mounts(String volume) {
         return command ->
                 Objects.requireNonNull(command.getHostConfig())
                         .withBinds(new Bind(volume, new Volume("/data")));
-    }
-
-    private static Api api(GenericContainer<?> server) {
-        return new Api("http://" + server.getHost() + ":" + server.getMappedPort(PORT), "");
     }
 
     private static void write(Api api) throws IOException {
