@@ -5,8 +5,9 @@ name: lynse-equal-nodes
 x-node: &node
   image: lynse-node:local
   pull_policy: never # the image is built locally and exists in no registry
-  command: [--config, /run/secrets/config.yaml]
-  secrets: [config.yaml]
+  command: [--config, /etc/lynse/config.yaml]
+  depends_on: &after-settings
+    settings: {condition: service_completed_successfully}
   restart: unless-stopped
   read_only: true
   tmpfs: ["/tmp:exec"] # Netty extracts its native library to /tmp
@@ -31,8 +32,13 @@ x-environment: &environment
   AWS_SECRET_ACCESS_KEY: &s3-password example-s3-password
   AWS_EC2_METADATA_DISABLED: "true"
 
-# The nodes have no depends_on, because no node becomes healthy until all seeds are running.
+# The nodes do not depend on each other, because no node becomes healthy until all seeds are running.
 services:
+  settings:
+    extends: {file: docker/compose.settings.yml, service: settings}
+    secrets: [{source: config.yaml, target: /source/node/config.yaml}]
+    volumes: ["node-settings:/target/node"]
+
   node-1:
     <<: *node
     # One service builds the image and the others reuse it: concurrent builds of the same tag race.
@@ -41,18 +47,18 @@ services:
       dockerfile: docker/Dockerfile
       args: {SERVICE: lynse-node, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
     environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-1, LYNSE_CLUSTER_ADVERTISE: node-1}
-    volumes: ["node-1:/data"]
+    volumes: ["node-1:/data", "node-settings:/etc/lynse:ro"]
   node-2:
     <<: *node
     environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-2, LYNSE_CLUSTER_ADVERTISE: node-2}
-    volumes: ["node-2:/data"]
+    volumes: ["node-2:/data", "node-settings:/etc/lynse:ro"]
   node-3:
     <<: *node
     environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-3, LYNSE_CLUSTER_ADVERTISE: node-3}
-    volumes: ["node-3:/data"]
+    volumes: ["node-3:/data", "node-settings:/etc/lynse:ro"]
 
   s3:
-    image: ${SEAWEEDFS_IMAGE:-chrislusf/seaweedfs:4.18}
+    image: ${SEAWEEDFS_IMAGE:-chrislusf/seaweedfs:4.44}
     restart: unless-stopped
     logging: *logging
     entrypoint: [weed, -logtostderr, server]
@@ -70,7 +76,7 @@ services:
       - -s3.port=8333
       - -s3.port.iceberg=0
     environment: {AWS_ACCESS_KEY_ID: *s3-user, AWS_SECRET_ACCESS_KEY: *s3-password, BUCKET: "${S3_BUCKET:-lynse}"}
-    volumes: ["s3:/data"]
+    volumes: ["s3:/data", "node-settings:/etc/lynse:ro"]
     # A node lists the bucket before its first upload, so the health check creates a missing bucket.
     healthcheck:
       test:
@@ -84,11 +90,11 @@ services:
       retries: 40
 
   nginx:
-    image: ${NGINX_IMAGE:-nginx:1.28-alpine}
+    image: ${NGINX_IMAGE:-nginx:1.30-alpine}
     restart: unless-stopped
     logging: *logging
     ports: ["127.0.0.1:${NGINX_PORT:-3100}:80", "127.0.0.1:${QDRANT_HTTP_PORT:-6333}:6333", "127.0.0.1:${QDRANT_GRPC_PORT:-6334}:6334"]
-    volumes: ["./docker/equal-nodes/nginx.conf:/etc/nginx/conf.d/default.conf:ro"]
+    volumes: ["./docker/equal-nodes/nginx.conf:/etc/nginx/conf.d/default.conf:ro,z"] # nginx reads this file as root
     depends_on:
       node-1: {condition: service_healthy}
       node-2: {condition: service_healthy}
@@ -103,6 +109,7 @@ services:
   grafana:
     extends: {file: docker/grafana/compose.yml, service: grafana}
     profiles: [grafana]
+    depends_on: *after-settings
     logging: *logging
     environment: {LYNSE_URL: "http://nginx"}
     volumes: ["grafana:/var/lib/grafana"]
@@ -116,3 +123,6 @@ volumes:
   node-2:
   node-3:
   grafana:
+  node-settings:
+  grafana-settings:
+  grafana-dashboards:

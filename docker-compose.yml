@@ -31,21 +31,36 @@ x-shard-environment: &shard-environment
 x-shard: &shard
   <<: *service
   image: lynse-shard:local
-  command: [--config, /run/secrets/shard.json]
-  secrets: [shard.json]
+  command: [--config, /etc/lynse/shard.json]
+  depends_on: &after-settings
+    settings: {condition: service_completed_successfully}
 
 x-coordinator: &coordinator
   <<: *service
   image: lynse-coordinator:local
-  command: [--config, /run/secrets/coordinator.json]
-  secrets: [coordinator.json]
+  command: [--config, /etc/lynse/coordinator.json]
   depends_on:
+    <<: *after-settings
     sg0-primary: {condition: service_started} # the coordinator itself waits for the nodes to respond
     sg0-replica: {condition: service_started}
     sg1-primary: {condition: service_started}
     sg1-replica: {condition: service_started}
 
 services:
+  settings:
+    extends: {file: docker/compose.settings.yml, service: settings}
+    secrets:
+      - {source: shard.json, target: /source/shard/shard.json}
+      - {source: coordinator.json, target: /source/coordinator/coordinator.json}
+      - {source: shard.key, target: /source/prometheus/shard.key}
+    volumes:
+      - ./docker/cluster.json:/source/coordinator/cluster.json:ro
+      - ./docker/prometheus.yml:/source/prometheus/prometheus.yml:ro
+      - ./helm/lynse/monitoring/alerts.yaml:/source/prometheus/alerts.yaml:ro
+      - shard-settings:/target/shard
+      - coordinator-settings:/target/coordinator
+      - prometheus-settings:/target/prometheus
+
   sg0-primary:
     <<: *shard
     build:
@@ -53,22 +68,22 @@ services:
       args: {SERVICE: lynse-shard-service, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
     environment: {<<: *shard-environment, LYNSE_PORT: "7638"}
     ports: ["127.0.0.1:7638:7638"]
-    volumes: ["sg0-primary:/data"]
+    volumes: ["sg0-primary:/data", "shard-settings:/etc/lynse:ro"]
   sg0-replica:
     <<: *shard
     environment: {<<: *shard-environment, LYNSE_PORT: "7639"}
     ports: ["127.0.0.1:7639:7639"]
-    volumes: ["sg0-replica:/data"]
+    volumes: ["sg0-replica:/data", "shard-settings:/etc/lynse:ro"]
   sg1-primary:
     <<: *shard
     environment: {<<: *shard-environment, LYNSE_PORT: "7640"}
     ports: ["127.0.0.1:7640:7640"]
-    volumes: ["sg1-primary:/data"]
+    volumes: ["sg1-primary:/data", "shard-settings:/etc/lynse:ro"]
   sg1-replica:
     <<: *shard
     environment: {<<: *shard-environment, LYNSE_PORT: "7641"}
     ports: ["127.0.0.1:7641:7641"]
-    volumes: ["sg1-replica:/data"]
+    volumes: ["sg1-replica:/data", "shard-settings:/etc/lynse:ro"]
 
   coordinator:
     <<: *coordinator
@@ -83,7 +98,7 @@ services:
       LYNSE_QDRANT_HTTP_PORT: "6333"
       LYNSE_QDRANT_GRPC_PORT: "6334"
     ports: ["127.0.0.1:7637:7637", "127.0.0.1:${QDRANT_HTTP_PORT:-6333}:6333", "127.0.0.1:${QDRANT_GRPC_PORT:-6334}:6334"]
-    volumes: ["coordinator:/data", "./docker/cluster.json:/etc/lynse/cluster.json:ro"]
+    volumes: ["coordinator:/data", "coordinator-settings:/etc/lynse:ro"]
   coordinator-2:
     <<: *coordinator
     environment:
@@ -94,7 +109,7 @@ services:
       LYNSE_QDRANT_HTTP_PORT: "6333"
       LYNSE_QDRANT_GRPC_PORT: "6334"
     ports: ["127.0.0.1:7642:7637", "127.0.0.1:${QDRANT_HTTP_PORT_2:-6343}:6333", "127.0.0.1:${QDRANT_GRPC_PORT_2:-6344}:6334"]
-    volumes: ["coordinator-2:/data", "./docker/cluster.json:/etc/lynse/cluster.json:ro"]
+    volumes: ["coordinator-2:/data", "coordinator-settings:/etc/lynse:ro"]
 
   # Runs only on request: docker compose run --rm cli status. With depends_on, each command would restart stopped nodes.
   cli:
@@ -109,20 +124,16 @@ services:
     init: true
     environment: {TINI_KILL_PROCESS_GROUP: "1"} # signals must reach the JVM, which is a child of the script
     entrypoint: [sh, /app/cli.sh]
-    volumes: ["./docker/cli.sh:/app/cli.sh:ro", "./samples/debian-packages:/sample:ro"]
 
-  # Prometheus has no depends_on, because it must run while the other services are down.
+  # Prometheus does not depend on the nodes, because it must run while they are down.
   prometheus:
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.53.5}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.13.2}
     restart: unless-stopped
     logging: *logging
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus]
     ports: ["127.0.0.1:9090:9090"]
-    secrets: [shard.key]
-    volumes:
-      - prometheus:/prometheus
-      - ./docker/prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ./helm/lynse/monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro
+    depends_on: *after-settings
+    volumes: ["prometheus:/prometheus", "prometheus-settings:/etc/prometheus:ro"]
     healthcheck:
       test: [CMD-SHELL, "wget -qO- http://127.0.0.1:9090/-/ready >/dev/null || exit 1"]
       interval: 5s
@@ -133,6 +144,7 @@ services:
   grafana:
     extends: {file: docker/grafana/compose.yml, service: grafana}
     profiles: [grafana]
+    depends_on: *after-settings
     logging: *logging
     environment: {LYNSE_URL: "http://coordinator:7637"}
     volumes: ["grafana:/var/lib/grafana"]
@@ -152,3 +164,8 @@ volumes:
   coordinator-2:
   prometheus:
   grafana:
+  shard-settings:
+  coordinator-settings:
+  prometheus-settings:
+  grafana-settings:
+  grafana-dashboards:

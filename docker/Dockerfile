@@ -22,10 +22,14 @@ RUN case "$PREBUILT_JARS" in \
           { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
       *) echo "PREBUILT_JARS must be 1 or empty, not $PREBUILT_JARS" >&2; exit 1 ;; \
     esac
+# COPY keeps a file's mode, which depends on the umask of the clone. The classic builder has no COPY --chmod.
+RUN chmod -R a+rX LICENSE bin docker samples tools/release/src/dist/licenses tools/*/target/*.jar
 
 # The command-line client for docker-compose.yml. Select it with both SERVICE and --target, so that the classic builder stops here.
 FROM ${BASE_IMAGE} AS lynse-cli
 COPY --from=jars /src/tools/cli/target/lynse-cli-app.jar /app/cli.jar
+COPY --from=jars /src/docker/cli.sh /app/
+COPY --from=jars /src/samples/debian-packages /sample
 USER 10001:10001
 
 FROM ${BASE_IMAGE} AS layers
@@ -49,13 +53,13 @@ FROM ${BASE_IMAGE} AS service
 RUN command -v wget >/dev/null || { apt-get update && apt-get install -y --no-install-recommends wget && rm -rf /var/lib/apt/lists/* /var/cache/apt/*; }
 ARG SERVICE
 WORKDIR /app
-COPY LICENSE tools/release/src/dist/licenses/ licenses/
+COPY --from=jars /src/LICENSE /src/tools/release/src/dist/licenses/ licenses/
 # Layers that change least come first. A rebuild then replaces only the service's classes and the CDS archive.
 COPY --from=layers /work/layers/dependencies/ ./
 COPY --from=layers /work/layers/spring-boot-loader/ ./
 COPY --from=layers /work/layers/snapshot-dependencies/ ./
 COPY --from=layers /work/layers/application/ ./
-COPY bin/jvm.options ./
+COPY --from=jars /src/bin/jvm.options ./
 # With a larger default heap, the JVM would give up compressed pointers, and with them the CDS archive. -Xmx overrides the limit.
 RUN echo -XX:ErgoHeapSizeLimit=30000m >>jvm.options; \
     [ "$SERVICE" = lynse-coordinator-service ] || echo '--add-modules jdk.incubator.vector' >>jvm.options; \

@@ -51,7 +51,7 @@ took=$((SECONDS - begun))
 echo "all containers are healthy after $took s"
 # The target is 90 s on two idle cores. The machine may be shared, so the check allows twice that time.
 [ $took -le 180 ] || { echo 'startup took more than 180 s, expected about 90 s' >&2; exit 1; }
-for service in $(compose ps --services | grep -v prometheus); do
+for service in $(compose ps --services | grep -vE 'prometheus|settings'); do
   user=$(compose exec -T "$service" id -u)
   [ "$user" = 10001 ] || { echo "$service runs as user $user, expected 10001" >&2; exit 1; }
   # The JVM silently ignores a CDS archive that does not match its options.

@@ -62,11 +62,11 @@ def check_failover() -> None:
         raise SystemExit("README.md and docs/operations/compose.md give different Compose commands")
     start, load, kill, load_again, status = commands.splitlines()
     expect(start)
-    before = expect(load, "Imported 5000 rows", "9wm")
+    before = expect(load, "5,000 vectors to demo/packages", "5,000 vectors to qdrant/packages", "3,600 log events", "9wm")
     if primary(COORDINATOR, 0) != "sg0-primary":
         raise SystemExit("sg0-primary is not the primary, so killing it would show no failover")
     expect(kill)
-    after = expect(load_again, "Imported 5000 rows", "9wm")
+    after = expect(load_again, "5,000 vectors to demo/packages", "Kept the 3,600 log events", "9wm")
     if before.partition("9wm")[2] != after.partition("9wm")[2]:
         raise SystemExit("the search returns other rows after the failover")
     expect(status, r"primary +http://sg0-replica:7639 +healthy")
@@ -76,10 +76,16 @@ def check_failover() -> None:
     await_well(COORDINATOR)
 
 
+def check_logs() -> None:
+    commands = example("README.md", "Query logs").replace("bin/lynse", "docker compose run --rm -T cli")
+    expect("set -e\n" + commands, "web-09", "web-0[1-8]")
+
+
 def main() -> None:
     if len(sys.argv) > 2:
         raise SystemExit(__doc__)
     check_failover()
+    check_logs()
     curl = example("docs/guides/vectors.md", "With curl")
     check("the guide's search with curl", last_answer(output("bash", "-euc", curl))["params"]["items"]["ids"][0])
     for python in sys.argv[1:]:

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The entry point of the service cli in docker-compose.yml. Runs a client command of bin/lynse against the coordinator.
-# The additional command load-sample writes samples/debian-packages to demo/packages, and searches it.
+# The command load-sample reads the sample from the image, and also shows a search.
 set -eu
 
 lynse() {
@@ -12,13 +12,6 @@ if [ "${1:-}" != load-sample ]; then
   exit
 fi
 
-# base.f16 is a bare array. A header of 128 bytes turns it into a NumPy file, which the import command reads.
-dimensions=384
-rows=$(($(wc -c </sample/base.f16) / dimensions / 2))
-{
-  printf '\223NUMPY\001\000\166\000%-117s\n' "{'descr': '<f2', 'fortran_order': False, 'shape': ($rows, $dimensions), }"
-  cat /sample/base.f16
-} >/tmp/packages.npy
-lynse import demo/packages /tmp/packages.npy --companion /sample/base.meta.jsonl.gz
+lynse "$@" --data /sample
 printf '\nThe packages that are most similar to row 1:\n'
 lynse search demo/packages --id 1 -k 5 --fields name,description

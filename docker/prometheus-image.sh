@@ -7,7 +7,7 @@ set -euo pipefail
 [ $# -eq 1 ] || { sed -n '2,5s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 program=$(command -v prometheus) || { echo 'docker/prometheus-image.sh: prometheus is not on the PATH. Install it with .ci/tools.' >&2; exit 1; }
 context=$(mktemp -d); trap 'rm -rf "$context"' EXIT
-cp "$program" "$context/prometheus"
+install "$program" "$context/prometheus"
 cat > "$context/Dockerfile" <<'END'
 ARG BASE_IMAGE
 FROM ${BASE_IMAGE}

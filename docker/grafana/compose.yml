@@ -1,7 +1,7 @@
 # The Grafana service that both Compose files extend. Each of them sets LYNSE_URL.
 services:
   grafana:
-    image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.1}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:12.4.15}
     restart: unless-stopped
     ports: ["127.0.0.1:${GRAFANA_PORT:-3000}:3000"]
     environment:
@@ -9,6 +9,5 @@ services:
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/logs.json
     volumes:
-      - ./datasource.yaml:/etc/grafana/provisioning/datasources/lynse.yaml:ro
-      - ./dashboards.yaml:/etc/grafana/provisioning/dashboards/lynse.yaml:ro
-      - ./dashboards:/etc/grafana/dashboards:ro
+      - grafana-settings:/etc/grafana/provisioning:ro
+      - grafana-dashboards:/etc/grafana/dashboards:ro

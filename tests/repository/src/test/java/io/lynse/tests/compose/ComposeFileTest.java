@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 import java.io.IOException;
@@ -63,11 +65,35 @@ class ComposeFileTest {
                 .allMatch(line -> line.contains("--from="));
     }
 
+    /** An unprivileged service cannot read the files of a clone that was made with umask 027. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "docker-compose.yml",
+                "docker-compose.equal-nodes.yml",
+                "docker/grafana/compose.yml"
+            })
+    void onlyServicesThatStartAsRootMountFilesOfTheClone(String file) throws IOException {
+        assertThat(services(file).properties())
+                .filteredOn(service -> mountsHostFiles(service.getValue()))
+                .extracting(Map.Entry::getKey)
+                .isSubsetOf("settings", "nginx");
+    }
+
+    private static boolean mountsHostFiles(JsonNode service) {
+        return service.has("secrets")
+                || service.path("volumes")
+                        .valueStream()
+                        .anyMatch(volume -> volume.asText().startsWith("."));
+    }
+
+    private static JsonNode services(String file) throws IOException {
+        Object yaml = new Yaml().load(Files.readString(Repository.root().resolve(file)));
+        return new ObjectMapper().valueToTree(yaml).required("services");
+    }
+
     private static List<JsonNode> lynseServices() throws IOException {
-        Object file =
-                new Yaml().load(Files.readString(Repository.root().resolve("docker-compose.yml")));
-        JsonNode compose = new ObjectMapper().valueToTree(file);
-        return compose.path("services")
+        return services("docker-compose.yml")
                 .valueStream()
                 .filter(service -> service.path("image").asText().startsWith("lynse-"))
                 .toList();

@@ -55,7 +55,10 @@ class EqualNodesComposeFileTest {
     @Test
     void nodesStartTogetherWithSeparateVolumesAndNoPublishedPort() {
         for (String node : NODES) {
-            assertThat(service(node).has("depends_on")).as(node).isFalse();
+            assertThat(service(node).path("depends_on").fieldNames())
+                    .toIterable()
+                    .as(node)
+                    .containsExactly("settings");
             assertThat(service(node).has("ports")).as(node).isFalse();
             assertThat(service(node).at("/volumes/0").asText()).isEqualTo(node + ":/data");
         }
