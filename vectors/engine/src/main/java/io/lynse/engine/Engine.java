@@ -10,6 +10,7 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.IndexStats;
+import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.error.LynseException;
@@ -96,7 +97,7 @@ public final class Engine implements AutoCloseable {
             @Nullable DatasetFormat secondFormat) {
         this.resources = resources;
         this.ownsResources = ownsResources;
-        var vectors = new VectorFormat(settings, resources, observer);
+        var vectors = new VectorFormat(settings, storage.space(), resources, observer);
         replica =
                 LocalReplica.open(
                         storage,
@@ -632,7 +633,9 @@ public final class Engine implements AutoCloseable {
         VectorDataset dataset = dataset();
         var collection = dataset.collections.get(id);
         try (var view = collection.view()) {
-            return collection.indexProgress(view).and(dataset.codeIndexer.progress(id, view));
+            IndexState vectors =
+                    collection.indexProgress(view).and(dataset.codeIndexer.progress(id, view));
+            return collection.storedIndexes().addTo(vectors, view.counts().live());
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
         }
@@ -732,6 +735,10 @@ public final class Engine implements AutoCloseable {
     /** Requests a background flush. */
     void requestFlush(CollectionId id) {
         dataset().collections.get(id).requestFlush();
+    }
+
+    StoredIndexes storedIndexes(CollectionId id) {
+        return dataset().collections.get(id).storedIndexes();
     }
 
     QuantizedVectorCache quantizedCache() {

@@ -55,7 +55,8 @@ public final class EngineResources implements AutoCloseable {
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
 
-    final TaskPool fieldIndexChecks = TaskPool.lowPriority("lynse-field-index");
+    final TaskPool indexFileLoads = TaskPool.fixed("lynse-index-load", 1);
+    final TaskPool indexFileBuilds = TaskPool.lowPriority("lynse-field-index");
 
     /** Held by the engine that runs the warm-up. Compiled code serves the whole process. */
     final Semaphore warmUpPermit = new Semaphore(1);
@@ -129,7 +130,8 @@ public final class EngineResources implements AutoCloseable {
         searchPool.close();
         quantizedVectors.close();
         filterCodes.close();
-        fieldIndexChecks.close();
+        indexFileLoads.close();
+        indexFileBuilds.close();
         segmentIndexes.close();
         codeIndexChecks.close();
         codeIndexes.close();

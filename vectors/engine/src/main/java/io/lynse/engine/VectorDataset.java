@@ -2,7 +2,6 @@ package io.lynse.engine;
 
 import io.lynse.engine.apply.CollectionUpdates;
 import io.lynse.engine.apply.VectorOperation;
-import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.changes.ChangeLists;
@@ -11,11 +10,10 @@ import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.codeindex.CodeIndexer;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.fieldindex.BackgroundFieldIndexer;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.IndexScheduler;
-import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.indexfile.IndexFileResources;
 import io.lynse.engine.warmup.IdleCpuDetector;
 import io.lynse.engine.warmup.StartupWarmUp;
 import io.lynse.model.CollectionId;
@@ -28,6 +26,8 @@ import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.ScrubRateLimiter;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DirectoryLayout;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.resource.TaskGroup;
@@ -61,7 +61,6 @@ final class VectorDataset implements Dataset {
     private final IndexScheduler indexing;
     private final CollectionUpdates updates;
     private final TaskGroup verifications;
-    private final BackgroundFieldIndexer fieldIndexer;
 
     private final @Nullable Path warmUpDirectory; // null: warm-up is disabled
     private volatile @Nullable StartupWarmUp warmUp;
@@ -70,11 +69,22 @@ final class VectorDataset implements Dataset {
             DataDirectory directory,
             CatalogImage catalog,
             EngineSettings settings,
+            DiskSpace disk,
             EngineResources resources,
             FlushObserver observer) {
         this.resources = resources;
         flushes = new FlushScheduler(settings.flushThresholds(), resources.flushes, observer);
-        indexing = new IndexScheduler(resources.graphBuilds, resources.mergeFollowUps.newGroup());
+        var indexFiles =
+                new IndexFileResources(
+                        resources.indexFileLoads.newGroup(),
+                        resources.indexFileBuilds.newGroup(),
+                        bytes ->
+                                Watermarks.orDefaults(settings.diskWatermarks(), disk)
+                                        .fits(disk.freeBytes(), bytes),
+                        resources.filters::clear);
+        indexing =
+                new IndexScheduler(
+                        resources.graphBuilds, resources.mergeFollowUps.newGroup(), indexFiles);
         verifications = resources.verifications.newGroup();
         collections =
                 new OpenCollections(
@@ -88,18 +98,6 @@ final class VectorDataset implements Dataset {
         reads = new CollectionReader(views, collections, resources);
         scores = new CollectionScorer(views, resources.kernels);
         writeFilters = new WriteFilterGuard(views);
-        fieldIndexer =
-                new BackgroundFieldIndexer(
-                        () ->
-                                collections.all().stream()
-                                        .filter(VectorDataset::keepsSegments)
-                                        .map(Collection::id)
-                                        .filter(BlobCompanion::isOwnerId)
-                                        .toList(),
-                        id -> collections.getForRead(id).view(),
-                        resources.segmentIndexes,
-                        resources.readLoad::isHigh,
-                        resources.fieldIndexChecks.newGroup());
         codeIndexer =
                 new CodeIndexer(
                         new CodeIndexedCollections(
@@ -127,7 +125,6 @@ final class VectorDataset implements Dataset {
         indexing.onCheckpointRequest(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications, resources.readLoad::isHigh);
-        fieldIndexer.start();
         codeIndexer.start();
         if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
@@ -233,15 +230,9 @@ final class VectorDataset implements Dataset {
             resources.warmUpPermit.release();
         }
         changes.close();
-        fieldIndexer.close();
         codeIndexer.close();
         verifications.close();
         collections.close();
         flushes.close();
-    }
-
-    /** Returns false during the first graph build, which replaces every segment. */
-    private static boolean keepsSegments(Collection collection) {
-        return collection.indexState().phase() != IndexState.Phase.BUILDING;
     }
 }

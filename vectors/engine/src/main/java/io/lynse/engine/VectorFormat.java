@@ -12,6 +12,7 @@ import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.CatalogState;
 
@@ -25,11 +26,17 @@ import java.util.function.BooleanSupplier;
 final class VectorFormat implements DatasetFormat {
 
     private final EngineSettings settings;
+    private final DiskSpace disk;
     private final EngineResources resources;
     private final FlushObserver observer;
 
-    VectorFormat(EngineSettings settings, EngineResources resources, FlushObserver observer) {
+    VectorFormat(
+            EngineSettings settings,
+            DiskSpace disk,
+            EngineResources resources,
+            FlushObserver observer) {
         this.settings = settings;
+        this.disk = disk;
         this.resources = resources;
         this.observer = observer;
     }
@@ -58,7 +65,8 @@ final class VectorFormat implements DatasetFormat {
     public Dataset open(
             DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
         var dataset =
-                new VectorDataset(directory, (CatalogImage) catalog, settings, resources, observer);
+                new VectorDataset(
+                        directory, (CatalogImage) catalog, settings, disk, resources, observer);
         try {
             dataset.openCollections(flushed);
             return dataset;

@@ -150,6 +150,10 @@ final class ViewRunner {
             throw failed.getCause() instanceof CorruptIndexException corruption
                     ? collection.reportCorruption(corruption)
                     : failed;
+        } catch (IllegalStateException | IndexOutOfBoundsException | InternalError unexpected) {
+            // A mapped index file may have become unreadable or corrupt.
+            collection.storedIndexes().requestVerification();
+            throw unexpected;
         } finally {
             readLoad.record(System.nanoTime() - startNanos);
             release(view);

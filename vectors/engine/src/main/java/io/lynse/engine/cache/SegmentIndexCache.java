@@ -32,11 +32,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
  * The derived indexes of all segments of a process, within one heap budget. Every index is
  * optional: a caller that receives null scans the segment instead. Thread-safe.
+ *
+ * <p>The field, text and sparse indexes of a large segment are not in this budget. They come from
+ * the segment's {@link StoredIndexSource}, and no caller builds them or waits for them.
  *
  * <p>An entry belongs to a Lucene <em>core</em>, which all views of a segment share, and is removed
  * when the core closes. That cannot happen during a build: a caller retains its view, and the
@@ -59,6 +63,9 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     /** The size of an entry without its key's parameters. It limits the number of entries. */
     static final long ENTRY_BYTES = 512;
+
+    /** Reading fewer rows is too fast to need an index. */
+    private static final int SCAN_ROWS_MIN = 128;
 
     private static final int QUEUE_MAX = 1_024;
     private static final long DEADLINE_CHECK_MILLIS = 20;
@@ -118,6 +125,7 @@ public final class SegmentIndexCache implements AutoCloseable {
                             .name("lynse-segment-index")
                             .factory());
 
+    private final LongAdder scannedRows = new LongAdder();
     private volatile boolean closed;
 
     // Guarded by this.
@@ -143,6 +151,8 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     /** Returns the index if it is ready, and otherwise null. Neither builds nor waits. */
     public <T extends Accountable> @Nullable T find(SegmentView segment, SegmentIndexKey<T> key) {
+        if (StoredIndexSource.of(segment, key) instanceof StoredIndexSource stored)
+            return stored.find(segment.reader(), key);
         CacheHelper core = segment.reader().getCoreCacheHelper();
         return core == null ? null : use(lookUp(new EntryId(core.getKey(), key)), key);
     }
@@ -153,11 +163,13 @@ public final class SegmentIndexCache implements AutoCloseable {
      *
      * @param deadline limits the wait. A build that the {@link ComputePool} stops is repeated in
      *     the background, because requests with a short timeout would otherwise never get an index.
-     * @return null if the index does not fit or cannot be built
+     * @return null if the index does not fit, cannot be built, or is a file that is not ready
      * @throws LynseException DeadlineExceeded, or Unavailable if the thread is interrupted
      */
     public <T extends Accountable> @Nullable T getOrBuild(
             SegmentView segment, SegmentIndexKey<T> key, Deadline deadline) {
+        if (StoredIndexSource.of(segment, key) instanceof StoredIndexSource stored)
+            return stored.find(segment.reader(), key);
         CacheHelper core = segment.reader().getCoreCacheHelper();
         if (core == null) return null;
         var id = new EntryId(core.getKey(), key);
@@ -182,6 +194,31 @@ public final class SegmentIndexCache implements AutoCloseable {
             // A background build has less memory, so its refusal is not final.
             if (!existing.background || !isRefused(existing)) return use(existing, key);
         }
+    }
+
+    /**
+     * Like {@link #getOrBuild}, for a caller that reads the given number of rows if it gets null.
+     */
+    public <T extends Accountable> @Nullable T getOrScan(
+            SegmentView segment, SegmentIndexKey<T> key, int rows, Deadline deadline) {
+        T index = getOrBuild(segment, key, deadline);
+        if (index == null) recordScan(segment, List.of(key), rows, deadline);
+        return index;
+    }
+
+    /** Records that a query reads rows of a large segment, because the segment lacks indexes. */
+    public void recordScan(
+            SegmentView segment, List<SegmentIndexKey<?>> missing, int rows, Deadline deadline) {
+        if (missing.isEmpty() || rows < SCAN_ROWS_MIN) return;
+        StoredIndexSource stored = StoredIndexSource.of(segment, missing.getFirst());
+        if (stored == null) return;
+        scannedRows.add(rows);
+        for (SegmentIndexKey<?> key : missing) stored.recordScan(key, rows);
+    }
+
+    /** Returns the number of rows that queries have read for lack of an index. */
+    public long scannedRows() {
+        return scannedRows.sum();
     }
 
     /**

@@ -1,4 +1,4 @@
-/** Holds the indexes that are derived from segments in memory and are never stored. */
+/** Finds the indexes that are derived from segments, and caches those that are not in files. */
 @NullMarked
 package io.lynse.engine.cache;
 

@@ -7,6 +7,7 @@ import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.CopiedRows;
@@ -133,7 +134,7 @@ public final class Collection implements AutoCloseable {
                     CollectionFiles.open(
                             path,
                             elementType,
-                            indexScheduler.builds(),
+                            indexScheduler,
                             indexScheduler.mergeListener(() -> onMergeFinished(opened)));
             Lsn applied =
                     Collections.max(
@@ -143,6 +144,7 @@ public final class Collection implements AutoCloseable {
             if (verifyOnOpen) FileChecksumVerifier.check(reader, () -> false);
             SegmentSet stored = SegmentSet.of(reader, dimension, elementType);
             FileChecksumVerifier.check(path, stored, files.initialCommit().counts());
+            files.indexes().start(reader);
             var index = new CollectionIndex(files.merges(), requestedIndex, stored.reader());
             var commits = new CommitState(files, applied);
             var state =
@@ -216,6 +218,7 @@ public final class Collection implements AutoCloseable {
      * @return false if the scrub was cancelled or found corruption
      */
     public boolean scrub(ScrubRateLimiter rateLimiter) {
+        files.indexes().verify(rateLimiter);
         return state.scrub(CollectionScrub.ofFilesAndRows(rateLimiter));
     }
 
@@ -450,6 +453,11 @@ public final class Collection implements AutoCloseable {
     /** Returns the requested HNSW index, or null if the collection uses exact search. */
     public @Nullable HnswIndex index() {
         return index.requested();
+    }
+
+    /** Returns the field, text and sparse indexes of the large segments. */
+    public StoredIndexes storedIndexes() {
+        return files.indexes();
     }
 
     public IndexState indexState() {

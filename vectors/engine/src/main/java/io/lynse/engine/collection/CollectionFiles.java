@@ -2,9 +2,11 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.GraphCodeDirectory;
 import io.lynse.engine.index.hnsw.GraphMerges;
+import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.index.hnsw.SidecarDirectory;
 import io.lynse.engine.index.hnsw.VectorsFormat;
+import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.files.DurableFiles;
 import io.lynse.files.Shortage;
@@ -53,6 +55,7 @@ final class CollectionFiles implements AutoCloseable {
     private final IndexWriter writer;
     private final SnapshotDeletionPolicy commits;
     private final GraphMerges merges;
+    private final StoredIndexes indexes;
     private final CommitData initialCommit;
 
     private CollectionFiles(
@@ -61,12 +64,14 @@ final class CollectionFiles implements AutoCloseable {
             IndexWriter writer,
             SnapshotDeletionPolicy commits,
             GraphMerges merges,
+            StoredIndexes indexes,
             CommitData initialCommit) {
         this.path = path;
         this.directory = directory;
         this.writer = writer;
         this.commits = commits;
         this.merges = merges;
+        this.indexes = indexes;
         this.initialCommit = initialCommit;
     }
 
@@ -78,17 +83,22 @@ final class CollectionFiles implements AutoCloseable {
      * @throws IOException if the files are corrupt. Corruption can also cause a RuntimeException.
      */
     static CollectionFiles open(
-            Path path, ElementType elements, GraphBuilds builds, GraphMerges.Listener mergeListener)
+            Path path,
+            ElementType elements,
+            IndexScheduler scheduler,
+            GraphMerges.Listener mergeListener)
             throws IOException {
+        GraphBuilds builds = scheduler.builds();
         // Lucene syncs the directory's contents, but not its entry in the parent.
         AtomicFile.makeDirectory(path);
         var mapped = new LargeWriteDirectory(path);
-        var codeFiles = new GraphCodeDirectory(mapped);
-        var directory = new CheckedDirectory(codeFiles);
+        var sidecars = new SidecarDirectory(mapped);
+        var indexes = new StoredIndexes(sidecars, scheduler.indexFiles());
+        var directory = new CheckedDirectory(indexes);
         try {
             mapped.setReadAdvice(
                     (name, context) -> Optional.of(VectorsFormat.readAdvice(name, context)));
-            codeFiles.deleteOrphans();
+            sidecars.deleteOrphans();
             boolean exists = DirectoryReader.indexExists(directory);
             var buildCounter = new GraphBuildCounter();
             var merges = new GraphMerges(builds, buildCounter, mergeListener);
@@ -99,11 +109,13 @@ final class CollectionFiles implements AutoCloseable {
                             config(
                                     new CollectionCodec(elements, builds, buildCounter),
                                     merges,
+                                    indexes,
                                     commits));
             try {
                 CommitData initialCommit =
                         exists ? CommitData.of(writer.getLiveCommitData()) : CommitData.NONE;
-                return new CollectionFiles(path, directory, writer, commits, merges, initialCommit);
+                return new CollectionFiles(
+                        path, directory, writer, commits, merges, indexes, initialCommit);
             } catch (RuntimeException failure) {
                 writer.rollback();
                 throw failure;
@@ -142,6 +154,10 @@ final class CollectionFiles implements AutoCloseable {
 
     IndexWriter writer() {
         return writer;
+    }
+
+    StoredIndexes indexes() {
+        return indexes;
     }
 
     GraphMerges merges() {
@@ -249,6 +265,7 @@ final class CollectionFiles implements AutoCloseable {
     /** Closes the index without committing. */
     @Override
     public void close() throws IOException {
+        indexes.stop();
         try (directory) {
             writer.rollback();
         }
@@ -304,14 +321,17 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     private static IndexWriterConfig config(
-            CollectionCodec codec, GraphMerges merges, SnapshotDeletionPolicy commits) {
+            CollectionCodec codec,
+            GraphMerges merges,
+            StoredIndexes indexes,
+            SnapshotDeletionPolicy commits) {
         var config = new IndexWriterConfig();
         config.setIndexDeletionPolicy(commits);
         config.setCodec(codec);
         config.setRAMBufferSizeMB(BUFFER_MIB);
         // Building a compound file would copy most of the data again.
         config.setUseCompoundFile(false);
-        merges.configure(config);
+        merges.configure(config, indexes::prepareMerged);
         config.setMaxFullFlushMergeWaitMillis(0);
         config.setCheckPendingFlushUpdate(false);
         config.setCommitOnClose(false);

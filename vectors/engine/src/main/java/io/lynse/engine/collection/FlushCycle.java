@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <ol>
  *   <li>Freeze the active memtable and replace it with an empty one.
  *   <li>Write the frozen rows to Lucene.
- *   <li>Open the new segments.
+ *   <li>Open the new segments, and write their index files.
  *   <li>Find the documents in them that the active memtable has overridden since step 1.
  *   <li>Publish a view with the new segments and without the frozen memtable.
  * </ol>
@@ -205,6 +205,8 @@ final class FlushCycle implements MemtableBudget.Holder {
             observer.onPhase(FlushPhase.WRITTEN);
             opened = segmentWriter.open(rows);
             opened.warm(rows.segments());
+            // With the lock, indexing would delay all writes. The background task does it then.
+            if (!lock.isHeldByCurrentThread()) segmentWriter.index(opened);
             IdBloomFilter ids = rows.filterFor(opened, rows.layers().frozen());
             observer.onPhase(FlushPhase.OPENED);
             OverlayResolver resolver = resolveOverlay(rows, opened);

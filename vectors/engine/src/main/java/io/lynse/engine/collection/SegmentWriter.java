@@ -46,6 +46,11 @@ final class SegmentWriter {
         return rows.segments().refreshed(files.writer(), rows.dimension());
     }
 
+    /** Writes the index files of the new segments. */
+    void index(SegmentSet opened) {
+        files.indexes().prepareFlushed(opened.reader());
+    }
+
     /**
      * Writes a batch that exceeds the node's memtable budget directly to Lucene. Requires the lock,
      * and all earlier rows must be flushed.

@@ -1,15 +1,15 @@
 package io.lynse.engine.fieldindex;
 
 import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.PostingsKey;
 import io.lynse.model.field.FieldPicker;
 import io.lynse.model.field.Timestamp;
 
+import org.apache.lucene.util.BytesRefBuilder;
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +21,15 @@ import java.util.List;
  *     represent, instead of the elements
  */
 public record ElementIndexKey(ElementPath path, boolean timestamps)
-        implements SegmentIndexKey<FieldIndex> {
+        implements PostingsKey<FieldIndex> {
+
+    public static final String KIND = "elements";
+
+    /** Returns the key with the parameters of a {@link #definition}. */
+    public static ElementIndexKey parse(List<String> parameters) {
+        return new ElementIndexKey(
+                ElementPath.ofText(parameters.get(0)), Boolean.parseBoolean(parameters.get(1)));
+    }
 
     @Override
     public long parameterBytes() {
@@ -29,24 +37,31 @@ public record ElementIndexKey(ElementPath path, boolean timestamps)
     }
 
     @Override
-    public FieldIndex build(SegmentView segment, BuildMemory memory) throws IOException {
-        var builder = new FieldIndexBuilder(memory);
+    public List<String> definition() {
+        return List.of(KIND, path.text(), String.valueOf(timestamps));
+    }
+
+    @Override
+    public FieldIndex open(InvertedIndex postings) {
+        return new FieldIndex(postings);
+    }
+
+    @Override
+    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         var picker = new FieldPicker(List.of(path.root()));
-        PartRows rows = segment.rows();
-        for (int row = 0; row < segment.size(); row++) {
-            memory.beforeRow(row);
+        var buffer = new BytesRefBuilder();
+        return (row, builder) -> {
             List<@Nullable Object> elements =
                     path.elements(picker.pick(rows.fields(row), 0)[0], _ -> {});
-            if (timestamps) elements = times(elements);
-            if (elements.isEmpty()) {
-                builder.add(null);
-            } else if (elements.size() == 1 && !(elements.getFirst() instanceof List)) {
-                builder.add(elements.getFirst());
-            } else {
-                builder.add(elements);
-            }
-        }
-        return builder.build();
+            FieldIndex.addTerms(asValue(timestamps ? times(elements) : elements), buffer, builder);
+        };
+    }
+
+    private static @Nullable Object asValue(List<@Nullable Object> elements) {
+        if (elements.isEmpty()) return null;
+        return elements.size() == 1 && !(elements.getFirst() instanceof List)
+                ? elements.getFirst()
+                : elements;
     }
 
     private static List<@Nullable Object> times(List<@Nullable Object> elements) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 
 /**
@@ -39,6 +40,17 @@ public record ElementPath(String root, List<Segment> steps) {
         if (segments == null) return null;
         String root = ((Key) segments.getFirst()).name();
         return new ElementPath(root, segments.subList(1, segments.size()));
+    }
+
+    /** Returns the path that has the given {@link #text}. */
+    public static ElementPath ofText(String text) {
+        return Objects.requireNonNull(parse(text), "not a path");
+    }
+
+    public String text() {
+        var segments = new ArrayList<>(steps);
+        segments.addFirst(new Key(root));
+        return PathSyntax.format(segments);
     }
 
     /** Returns this path with a final {@code []}, unless it already has one. */

@@ -1,49 +1,66 @@
 package io.lynse.engine.fieldindex;
 
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.InvertedIndexBuilder;
+import io.lynse.engine.postings.TermDictionary;
+
 import org.apache.lucene.util.Accountable;
+import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * An inverted index of one field in one segment: the sorted {@linkplain TermType terms}, and the
  * rows of each term. The rows of a range of terms are adjacent, so counting them takes constant
- * time. The index takes 4 bytes per value, and 8 bytes plus the term per distinct value.
- *
- * <p>Term 0 is always null. Its rows are not listed, because they are the rows without another
- * term. Immutable.
+ * time. Immutable.
  */
 public final class FieldIndex implements Accountable {
 
-    private final int rowCount;
-    private final byte[] terms;
-    private final int[] termStarts;
-    private final int[] rows;
-    private final int[] rowStarts;
+    /** Marks the rows with a value such as 5.0. It sorts after the terms of all types. */
+    private static final BytesRef WHOLE_DOUBLE = new BytesRef(new byte[] {(byte) 0xFF});
+
+    private final InvertedIndex postings;
+    private final Map<TermType, Integer> starts = new EnumMap<>(TermType.class);
+    private final Map<TermType, Integer> ends = new EnumMap<>(TermType.class);
     private final boolean hasWholeDoubles;
+
     // The terms before this one describe whole values. The others describe array elements.
     private final int firstElementTerm;
 
-    /**
-     * @param termStarts the offset of each term in {@code terms}, followed by the total length
-     * @param rowStarts the offset of each term's rows in {@code rows}, followed by the total length
-     */
-    FieldIndex(
-            int rowCount,
-            byte[] terms,
-            int[] termStarts,
-            int[] rows,
-            int[] rowStarts,
-            boolean hasWholeDoubles) {
-        this.rowCount = rowCount;
-        this.terms = terms;
-        this.termStarts = termStarts;
-        this.rows = rows;
-        this.rowStarts = rowStarts;
-        this.hasWholeDoubles = hasWholeDoubles;
+    FieldIndex(InvertedIndex postings) {
+        this.postings = postings;
+        for (TermType type : TermType.values()) {
+            starts.put(type, postings.search(term(type, null), 1, /* skipEqual= */ false));
+            ends.put(type, postings.search(term(type, null), 1, /* skipEqual= */ true));
+        }
+        hasWholeDoubles = postings.find(WHOLE_DOUBLE) != TermDictionary.ABSENT;
         firstElementTerm = start(TermType.BOOLEAN_ELEMENT);
+    }
+
+    /** Adds the terms of a row's value. */
+    static void addTerms(@Nullable Object value, BytesRefBuilder buffer, InvertedIndexBuilder row) {
+        addTerm(TermType.of(value), value, buffer, row);
+        if (!(value instanceof List<?> elements)) return;
+        for (Object element : elements) {
+            TermType type = TermType.ofElement(element);
+            if (type != null) addTerm(type, element, buffer, row);
+        }
+    }
+
+    private static void addTerm(
+            TermType type,
+            @Nullable Object value,
+            BytesRefBuilder buffer,
+            InvertedIndexBuilder row) {
+        if (value instanceof Double real && real == Math.rint(real)) row.add(WHOLE_DOUBLE);
+        type.encode(value, buffer);
+        row.add(buffer.get());
     }
 
     /** Returns whether a value such as 5.0 was indexed, which has the term of the integer 5. */
@@ -58,104 +75,65 @@ public final class FieldIndex implements Accountable {
 
     /** Returns the terms of all values other than null. */
     public TermRanges notNull() {
-        return TermRanges.of(1, firstElementTerm);
+        return TermRanges.of(end(TermType.NULL), firstElementTerm);
     }
 
     /** Returns the term of a value, if the index has it. */
     public TermRanges equalTo(TermType type, Object value) {
-        BytesRefBuilder term = term(type, value);
-        int position = search(term, term.length(), false);
-        boolean found = position < termCount() && compare(position, term, Integer.MAX_VALUE) == 0;
-        return found ? TermRanges.of(position, position + 1) : TermRanges.NONE;
+        int term = postings.find(term(type, value));
+        return term == TermDictionary.ABSENT ? TermRanges.NONE : TermRanges.of(term, term + 1);
     }
 
     /** Returns the terms of a type that sort before a value's term. */
     public TermRanges below(TermType type, Object value) {
-        return TermRanges.of(start(type), search(term(type, value), Integer.MAX_VALUE, false));
+        return TermRanges.of(
+                start(type), postings.search(term(type, value), Integer.MAX_VALUE, false));
     }
 
     /** Returns the terms of a type that sort after a value's term. */
     public TermRanges above(TermType type, Object value) {
-        return TermRanges.of(search(term(type, value), Integer.MAX_VALUE, true), end(type));
+        return TermRanges.of(
+                postings.search(term(type, value), Integer.MAX_VALUE, true), end(type));
     }
 
     /** Returns the number of rows with these terms. An array counts once per matching element. */
     public long count(TermRanges selected) {
-        long count = includesNull(selected) ? rowCount - rowStarts[firstElementTerm] : 0;
-        for (int range = 0; range < selected.rangeCount(); range++) {
-            count += rowStarts[selected.to(range)] - rowStarts[selected.from(range)];
-        }
+        long count = 0;
+        for (int range = 0; range < selected.rangeCount(); range++)
+            count += postings.start(selected.to(range)) - postings.start(selected.from(range));
         return count;
     }
 
     /** Returns the rows with any of these terms, which are all of values or all of elements. */
     public FixedBitSet rows(TermRanges selected) {
+        int rowCount = postings.size();
         var result = new FixedBitSet(rowCount);
-        boolean inverted =
-                includesNull(selected)
-                        || (count(selected) > rowCount / 2
-                                && selected.from(0) < firstElementTerm
-                                && rowStarts[firstElementTerm] == rowCount);
-        TermRanges listed = inverted ? notNull().andNot(selected) : selected;
-        for (int range = 0; range < listed.rangeCount(); range++) {
-            int end = rowStarts[listed.to(range)];
-            for (int i = rowStarts[listed.from(range)]; i < end; i++) result.set(rows[i]);
-        }
+        // Every row has exactly one term of a value, so the smaller side gives the result.
+        boolean inverted = count(selected) > rowCount / 2 && selected.from(0) < firstElementTerm;
+        TermRanges listed =
+                inverted ? TermRanges.of(0, firstElementTerm).andNot(selected) : selected;
+        for (int range = 0; range < listed.rangeCount(); range++)
+            postings.addRows(listed.from(range), listed.to(range), result);
         if (inverted) result.flip(0, rowCount);
         return result;
     }
 
     @Override
     public long ramBytesUsed() {
-        return terms.length + Integer.BYTES * (2L * termStarts.length + rows.length);
-    }
-
-    private static boolean includesNull(TermRanges selected) {
-        return !selected.isEmpty() && selected.from(0) == 0;
-    }
-
-    private int termCount() {
-        return termStarts.length - 1;
+        return postings.ramBytesUsed();
     }
 
     private int start(TermType type) {
-        return search(term(type, null), 1, false);
+        return Objects.requireNonNull(starts.get(type));
     }
 
     private int end(TermType type) {
-        return search(term(type, null), 1, true);
+        return Objects.requireNonNull(ends.get(type));
     }
 
-    private static BytesRefBuilder term(TermType type, @Nullable Object value) {
+    private static BytesRef term(TermType type, @Nullable Object value) {
         var term = new BytesRefBuilder();
         type.encode(value, term);
-        return term;
-    }
-
-    /**
-     * Returns the first term that is at least the target, or greater if {@code skipEqual} is set.
-     *
-     * @param prefixBytes how many bytes of each term to compare
-     */
-    private int search(BytesRefBuilder target, int prefixBytes, boolean skipEqual) {
-        int low = 0;
-        int high = termCount();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            int order = compare(middle, target, prefixBytes);
-            if (order < 0 || (order == 0 && skipEqual)) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
-
-    private int compare(int term, BytesRefBuilder target, int prefixBytes) {
-        int from = termStarts[term];
-        int length = Math.min(termStarts[term + 1] - from, prefixBytes);
-        return Arrays.compareUnsigned(
-                terms, from, from + length, target.bytes(), 0, target.length());
+        return term.get();
     }
 }

@@ -1,17 +1,20 @@
 package io.lynse.engine.fieldindex;
 
 import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.PostingsKey;
 
+import org.apache.lucene.util.BytesRefBuilder;
 import org.apache.lucene.util.RamUsageEstimator;
 
-import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Identifies the {@link FieldIndex} of one path. */
-public record FieldIndexKey(FieldPath path) implements SegmentIndexKey<FieldIndex> {
+public record FieldIndexKey(FieldPath path) implements PostingsKey<FieldIndex> {
+
+    public static final String KIND = "field";
 
     @Override
     public long parameterBytes() {
@@ -19,14 +22,20 @@ public record FieldIndexKey(FieldPath path) implements SegmentIndexKey<FieldInde
     }
 
     @Override
-    public FieldIndex build(SegmentView segment, BuildMemory memory) throws IOException {
-        var builder = new FieldIndexBuilder(memory);
+    public List<String> definition() {
+        return Stream.concat(Stream.of(KIND), path.keys().stream()).toList();
+    }
+
+    @Override
+    public FieldIndex open(InvertedIndex postings) {
+        return new FieldIndex(postings);
+    }
+
+    @Override
+    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         var reader = new PathReader(List.of(path));
-        PartRows rows = segment.rows();
-        for (int row = 0; row < segment.size(); row++) {
-            memory.beforeRow(row);
-            builder.add(reader.read(rows.fields(row), 0)[0]);
-        }
-        return builder.build();
+        var buffer = new BytesRefBuilder();
+        return (row, builder) ->
+                FieldIndex.addTerms(reader.read(rows.fields(row), 0)[0], buffer, builder);
     }
 }

@@ -64,7 +64,7 @@ public enum TermType {
     }
 
     /** Replaces the builder's content with a value's term. Null gives the type's first position. */
-    @SuppressWarnings("EnumOrdinal") // Terms are never stored.
+    @SuppressWarnings("EnumOrdinal") // A new order needs a new IndexFile.VERSION.
     void encode(@Nullable Object value, BytesRefBuilder term) {
         term.clear();
         term.append((byte) ordinal());

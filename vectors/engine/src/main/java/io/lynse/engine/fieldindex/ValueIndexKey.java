@@ -1,24 +1,19 @@
 package io.lynse.engine.fieldindex;
 
 import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.PostingsKey;
 import io.lynse.model.ValueCount;
 import io.lynse.model.ValueOrder;
 import io.lynse.model.field.FieldPicker;
 import io.lynse.model.field.Timestamp;
 
-import org.apache.lucene.util.IntsRefBuilder;
+import org.apache.lucene.util.BytesRefBuilder;
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -28,17 +23,16 @@ import java.util.TreeSet;
  * @param kind the values for ordering, or null for the values of a facet
  */
 public record ValueIndexKey(ElementPath path, ValueOrder.@Nullable Kind kind)
-        implements SegmentIndexKey<ValueIndex> {
-    private static final int VALUE_BYTES = 48;
+        implements PostingsKey<ValueIndex> {
 
-    /** A map entry and a row list, which exist only during the build. */
-    private static final int BUILD_BYTES_PER_VALUE = 112;
+    public static final String KIND = "values";
 
-    /** A row number in a list that can double, and in the finished index. */
-    private static final int BUILD_BYTES_PER_ROW = 3 * Integer.BYTES;
-
-    private static final int ROWS_PER_RESERVATION = 256;
-    private static final int RESERVATION_BYTES = 1 << 16;
+    /** Returns the key with the parameters of a {@link #definition}. */
+    public static ValueIndexKey parse(List<String> parameters) {
+        return new ValueIndexKey(
+                ElementPath.ofText(parameters.get(0)),
+                parameters.size() == 1 ? null : ValueOrder.Kind.valueOf(parameters.get(1)));
+    }
 
     /** Returns a picker for {@link #values}. */
     public FieldPicker picker() {
@@ -78,44 +72,23 @@ public record ValueIndexKey(ElementPath path, ValueOrder.@Nullable Kind kind)
     }
 
     @Override
-    public ValueIndex build(SegmentView segment, BuildMemory memory) throws IOException {
-        Map<Object, IntsRefBuilder> postings = new HashMap<>();
+    public List<String> definition() {
+        return kind == null ? List.of(KIND, path.text()) : List.of(KIND, path.text(), kind.name());
+    }
+
+    @Override
+    public ValueIndex open(InvertedIndex postings) {
+        return new ValueIndex(postings);
+    }
+
+    @Override
+    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         FieldPicker picker = picker();
-        PartRows reader = segment.rows();
-        long valueBytes = 0;
-        long unreserved = 0;
-        int pairs = 0;
-        for (int row = 0; row < segment.size(); row++) {
-            for (Object value : values(picker, reader.fields(row))) {
-                IntsRefBuilder rows = postings.computeIfAbsent(value, _ -> new IntsRefBuilder());
-                if (rows.length() == 0) {
-                    long bytes =
-                            VALUE_BYTES
-                                    + (value instanceof String text
-                                            ? (long) text.length() * Character.BYTES
-                                            : 0);
-                    valueBytes += bytes;
-                    unreserved += bytes + BUILD_BYTES_PER_VALUE;
-                }
-                rows.append(row);
-                pairs = Math.incrementExact(pairs);
-                unreserved += BUILD_BYTES_PER_ROW;
-            }
-            if (unreserved >= RESERVATION_BYTES || row % ROWS_PER_RESERVATION == 0) {
-                memory.reserve(unreserved);
-                unreserved = 0;
-            }
-        }
-        Object[] values = postings.keySet().toArray();
-        if (kind != null) Arrays.sort(values, ValueIndexKey::compare);
-        var rows = new int[pairs];
-        var rowStarts = new int[values.length + 1];
-        for (int i = 0; i < values.length; i++) {
-            IntsRefBuilder listed = Objects.requireNonNull(postings.get(values[i]));
-            System.arraycopy(listed.ints(), 0, rows, rowStarts[i], listed.length());
-            rowStarts[i + 1] = rowStarts[i] + listed.length();
-        }
-        return new ValueIndex(values, rows, rowStarts, valueBytes);
+        var buffer = new BytesRefBuilder();
+        return (row, builder) -> {
+            for (Object value : values(picker, rows.fields(row)))
+                builder.add(ValueIndex.encode(value, buffer));
+        };
     }
 
     private static int compare(Object a, Object b) {

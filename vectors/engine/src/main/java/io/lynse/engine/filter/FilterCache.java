@@ -116,8 +116,8 @@ public final class FilterCache {
         return evaluatedRows.sum();
     }
 
-    /** Lucene's cache cannot shrink to a given size. */
-    private void clear() {
+    /** Discards all results. Lucene's cache cannot shrink to a given size. */
+    public void clear() {
         cache.clear();
         memory.set(0);
     }

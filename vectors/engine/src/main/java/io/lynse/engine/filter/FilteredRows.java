@@ -24,6 +24,11 @@ public record FilteredRows(ReadView view, @Nullable List<FixedBitSet> selected) 
         return selected == null ? null : selected.get(part);
     }
 
+    /** Returns the number of selected rows in one part, including those that are deleted. */
+    public int size(int part) {
+        return selected == null ? view.parts().get(part).size() : selected.get(part).cardinality();
+    }
+
     /** Returns the number of selected rows, including those that are deleted in this view. */
     public long size() {
         return selected == null

@@ -1,27 +1,30 @@
 package io.lynse.engine.filter;
 
+import io.lynse.analysis.Analysis;
+import io.lynse.analysis.Analyzer;
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.InvertedIndex;
 import io.lynse.engine.postings.InvertedIndexBuilder;
-import io.lynse.engine.postings.RangeIndexKey;
+import io.lynse.engine.postings.PostingsKey;
 import io.lynse.model.field.FieldPicker;
 
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /**
  * Identifies the inverted index that serves the {@link TextMatch text matches} on one path. It has
  * the terms of all strings at the path, or every prefix of them, and no positions.
  */
-record MatchIndexKey(ElementPath path, TermSplitter splitter)
-        implements RangeIndexKey<InvertedIndex> {
+public record MatchIndexKey(ElementPath path, TermSplitter splitter)
+        implements PostingsKey<InvertedIndex> {
+
+    public static final String KIND = "match";
 
     /** A longer term is truncated, so the rows of a term with this length need a recheck. */
     static final int TERM_BYTES_MAX = 48;
@@ -30,6 +33,18 @@ record MatchIndexKey(ElementPath path, TermSplitter splitter)
     static final BytesRef SEVERAL_STRINGS = new BytesRef(new byte[] {(byte) 0xFF});
 
     private static final int STEPS_PER_CHECK = 1 << 16;
+
+    /** Returns the key that {@code TEXT_MATCH} uses with an analysis. */
+    public static MatchIndexKey of(ElementPath path, Analysis analysis) {
+        return new MatchIndexKey(path, new TermSplitter.Analyzed(new Analyzer(analysis)));
+    }
+
+    /** Returns the key with the parameters of a {@link #definition}. */
+    public static MatchIndexKey parse(List<String> parameters) {
+        return new MatchIndexKey(
+                ElementPath.ofText(parameters.getFirst()),
+                TermSplitter.parse(parameters.subList(1, parameters.size())));
+    }
 
     /** Returns the indexed form of a term, which is valid until the buffer changes. */
     static BytesRef encode(String term, BytesRefBuilder buffer) {
@@ -45,19 +60,25 @@ record MatchIndexKey(ElementPath path, TermSplitter splitter)
     }
 
     @Override
-    public InvertedIndex build(ViewPart part, int from, int to, BuildMemory memory)
-            throws IOException {
-        var builder = InvertedIndexBuilder.ofAllTerms(from, memory);
+    public List<String> definition() {
+        return Stream.concat(Stream.of(KIND, path.text()), splitter.definition().stream()).toList();
+    }
+
+    @Override
+    public InvertedIndex open(InvertedIndex postings) {
+        return postings;
+    }
+
+    @Override
+    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         var picker = new FieldPicker(List.of(path.root()));
         var buffer = new BytesRefBuilder();
         IntConsumer cost = stoppingAtIntervals(memory);
-        PartRows rows = part.rows();
-        for (int row = from; row < to; row++) {
-            memory.beforeRow(row);
+        return (row, builder) -> {
             int strings = 0;
             for (Object element : path.elements(picker.pick(rows.fields(row), 0)[0], cost)) {
                 if (!(element instanceof String text)) continue;
-                if (++strings == 2) builder.add(SEVERAL_STRINGS, 1);
+                if (++strings == 2) builder.add(SEVERAL_STRINGS);
                 splitter.anyToken(
                         text,
                         cost,
@@ -66,17 +87,15 @@ record MatchIndexKey(ElementPath path, TermSplitter splitter)
                             return false;
                         });
             }
-            builder.finishRow();
-        }
-        return builder.build();
+        };
     }
 
     private void add(BytesRef term, InvertedIndexBuilder builder) {
-        builder.add(term, 1);
+        builder.add(term);
         if (!splitter.matchesPrefixes()) return;
         for (int length = 1; length < term.length; length++) {
             boolean splitsCharacter = (term.bytes[term.offset + length] & 0xC0) == 0x80;
-            if (!splitsCharacter) builder.add(new BytesRef(term.bytes, term.offset, length), 1);
+            if (!splitsCharacter) builder.add(new BytesRef(term.bytes, term.offset, length));
         }
     }
 

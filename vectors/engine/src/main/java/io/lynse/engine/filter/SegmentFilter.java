@@ -31,7 +31,7 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
     private static final int BUILDS_MAX = 4;
 
     /** A missing index is built only if more than 1/16 of the rows are still candidates. */
-    static final int BUILD_DIVISOR = 16;
+    private static final int BUILD_DIVISOR = 16;
 
     /** A filter is selective if at most 1/256 of the rows are candidates. */
     private static final int SELECTIVE_DIVISOR = 256;
@@ -74,6 +74,8 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
         undecided.andNot(matches);
         evaluatedRows = undecided.cardinality();
         if (evaluatedRows == 0) return matches;
+        cache.recordScan(
+                segment, missing.stream().limit(BUILDS_MAX).toList(), evaluatedRows, deadline);
 
         Filter.Matcher matcher = filter.matcher(deadline);
         PartRows rows = segment.rows();
@@ -103,6 +105,7 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
             Accountable built = cache.getOrBuild(segment, key, deadline);
             if (built == null) continue;
             indexes.put(key, built);
+            missing.remove(key);
             plan = IndexPlanner.plan(filter, segment, this);
         }
     }

@@ -1,11 +1,14 @@
 package io.lynse.engine.filter;
 
+import io.lynse.analysis.Analysis;
 import io.lynse.analysis.Analyzer;
 
 import org.apache.lucene.util.RamUsageEstimator;
 
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds the terms of stored text for a {@link TextMatch}. Equal splitters share an index. */
 sealed interface TermSplitter permits Tokenizer, TermSplitter.Analyzed {
@@ -24,6 +27,25 @@ sealed interface TermSplitter permits Tokenizer, TermSplitter.Analyzed {
     /** Returns the heap size of the options that a filter supplied. */
     default long heapBytes() {
         return 0;
+    }
+
+    /** Returns the kind and the options, for {@link #parse}. */
+    default List<String> definition() {
+        return switch (this) {
+            case Tokenizer(boolean whitespace, boolean lowercases) ->
+                    List.of("plain", String.valueOf(whitespace), String.valueOf(lowercases));
+            case Analyzed(Analyzer analyzer) ->
+                    Stream.concat(Stream.of("analyzed"), analyzer.analysis().options().stream())
+                            .toList();
+        };
+    }
+
+    static TermSplitter parse(List<String> definition) {
+        List<String> options = definition.subList(1, definition.size());
+        return definition.getFirst().equals("plain")
+                ? new Tokenizer(
+                        Boolean.parseBoolean(options.get(0)), Boolean.parseBoolean(options.get(1)))
+                : new Analyzed(new Analyzer(Analysis.parse(options)));
     }
 
     /** The terms of {@code TEXT_MATCH}. */

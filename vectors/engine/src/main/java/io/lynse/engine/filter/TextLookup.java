@@ -91,9 +91,8 @@ final class TextLookup implements IndexPlan {
         for (InvertedIndex index : indexes) {
             int number = index.find(term);
             if (number == TermDictionary.ABSENT) continue;
-            deadline.spend(index.end(number) - index.start(number));
-            for (int position = index.start(number); position < index.end(number); position++)
-                rows.set(index.firstRow() + index.row(position));
+            deadline.spend(index.count(number));
+            index.addRows(number, number + 1, rows);
         }
     }
 
@@ -101,7 +100,7 @@ final class TextLookup implements IndexPlan {
         long count = 0;
         for (InvertedIndex index : indexes) {
             int number = index.find(term);
-            if (number != TermDictionary.ABSENT) count += index.end(number) - index.start(number);
+            if (number != TermDictionary.ABSENT) count += index.count(number);
         }
         return count;
     }

@@ -7,6 +7,8 @@ import io.lynse.engine.fieldindex.ValueIndexKey;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.CountedRows;
+import io.lynse.engine.postings.InvertedIndex;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -19,6 +21,8 @@ import io.lynse.model.ValueCount;
 import io.lynse.model.ValueOrder;
 import io.lynse.model.field.FieldPicker;
 
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +32,8 @@ import java.util.TreeSet;
 
 /**
  * Counts or orders the values of the live rows that match a filter. A segment is read through its
- * {@link ValueIndex}. A memtable, a segment with few matches, and a segment whose index does not
- * fit into the cache are scanned. Not thread-safe.
+ * {@link ValueIndex}. A memtable, a segment with few matches, and a segment without that index are
+ * scanned. Not thread-safe.
  */
 public final class ValueReader {
     /** The fixed cost of reading one row, in the steps of a {@link DeadlineChecker}. */
@@ -62,18 +66,16 @@ public final class ValueReader {
         var counter = new FacetCounter(memory);
         for (int number = 0; number < scope.view().parts().size(); number++) {
             var part = new Part(scope.view().parts().get(number), scope.selected(number));
-            ValueIndex index = index(part, key);
+            ValueIndex index = part.postingBudget() < part.rows().size() ? null : index(part, key);
             if (index == null) {
                 scan(part, key, (_, _, value) -> counter.add(value, 1));
                 continue;
             }
-            for (int position = 0; position < index.valueCount(); position++) {
-                deadlineChecker.spend(index.rowCount(position));
-                int count = 0;
-                for (int n = 0; n < index.rowCount(position); n++) {
-                    if (part.includes(index.row(position, n))) count++;
-                }
-                if (count > 0) counter.add(index.value(position), count);
+            var counted = new CountedRows(part.rows(), part.selected());
+            for (int term = 0; term < index.postings().termCount(); term++) {
+                deadlineChecker.spend(ROW_STEPS + index.postings().count(term));
+                int count = counted.count(index.postings(), term);
+                if (count > 0) counter.add(index.value(term), count);
             }
         }
         return counter.top(limit);
@@ -86,38 +88,62 @@ public final class ValueReader {
         var first = new FirstRows(order, limit, memory);
         for (int number = 0; number < scope.view().parts().size(); number++) {
             var part = new Part(scope.view().parts().get(number), scope.selected(number));
-            ValueIndex index = index(part, key);
-            if (index == null) {
+            ValueIndex index = part.selectedRows() <= limit ? null : index(part, key);
+            if (index == null || !offerFromIndex(part, index, order, first))
                 scan(part, key, (rows, row, value) -> first.offer(rows, row, (Number) value));
-            } else {
-                offerFromIndex(part, index, order, first);
-            }
         }
         return List.copyOf(first.sorted);
     }
 
-    private void offerFromIndex(Part part, ValueIndex index, ValueOrder order, FirstRows first)
+    /**
+     * Offers rows in the order of their values, until one is too late.
+     *
+     * @return false if the walk has skipped so many rows that reading the selected ones is cheaper
+     */
+    private boolean offerFromIndex(Part part, ValueIndex index, ValueOrder order, FirstRows first)
             throws IOException {
         PartRows rows = part.rows().rows();
-        for (int rank = firstRank(index, order); rank < index.valueCount(); rank++) {
-            int position = position(index, order, rank);
-            var value = (Number) index.value(position);
-            if (first.isTooLate(value)) return;
-            for (int n = 0; n < index.rowCount(position); n++) {
+        InvertedIndex postings = index.postings();
+        long end = postings.start(postings.termCount());
+        long boundary = postings.start(boundaryTerm(index, order));
+        int step = order.descending() ? -1 : 1;
+        long skipsLeft = part.postingBudget();
+        for (long at = order.descending() ? boundary - 1 : boundary;
+                at >= 0 && at < end;
+                at += step) {
+            deadlineChecker.spend(1);
+            if (!part.includes(postings.row(at))) {
+                if (--skipsLeft < 0) return false;
+                continue;
+            }
+            int term = postings.termAt(at);
+            var value = (Number) index.value(term);
+            if (first.isTooLate(value)) break;
+            // Ids decide among equal values, and are fastest to read in ascending row order.
+            long from = order.descending() ? postings.start(term) : at;
+            long to = order.descending() ? at + 1 : postings.end(term);
+            if (to - from > skipsLeft) return false;
+            for (long tie = from; tie < to; tie++) {
                 deadlineChecker.spend(ROW_STEPS);
-                int row = index.row(position, n);
+                int row = postings.row(tie);
                 if (part.includes(row)) first.offer(rows, row, value);
             }
+            at = order.descending() ? from : to - 1;
         }
+        return true;
     }
 
-    /** Returns how many values of an index come before the start value. */
-    private static int firstRank(ValueIndex index, ValueOrder order) {
+    /**
+     * Returns the first term of an ascending order, or the term after the first of a descending
+     * one.
+     */
+    private static int boundaryTerm(ValueIndex index, ValueOrder order) {
         int low = 0;
-        int high = index.valueCount();
+        int high = index.postings().termCount();
+        if (order.from() == null) return order.descending() ? high : low;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (order.includes((Number) index.value(position(index, order, middle)))) {
+            if (order.includes((Number) index.value(middle)) != order.descending()) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -126,24 +152,21 @@ public final class ValueReader {
         return low;
     }
 
-    private static int position(ValueIndex index, ValueOrder order, int rank) {
-        return order.descending() ? index.valueCount() - 1 - rank : rank;
-    }
-
     private @Nullable ValueIndex index(Part part, ValueIndexKey key) {
         if (!(part.rows() instanceof SegmentView segment)
                 || key.path().length() > SegmentFilter.PATH_CHARS_MAX) return null;
-        FixedBitSet selected = part.selected();
-        if (selected != null
-                && selected.cardinality() <= segment.size() / SegmentFilter.BUILD_DIVISOR)
-            return null;
-        return indexes.getOrBuild(segment, key, deadline);
+        return indexes.getOrScan(segment, key, part.selectedRows(), deadline);
     }
 
     private void scan(Part part, ValueIndexKey key, ValueConsumer consumer) throws IOException {
         FieldPicker picker = key.picker();
         PartRows rows = part.rows().rows();
-        for (int row = 0; row < part.rows().size(); row++) {
+        int size = part.rows().size();
+        DocIdSetIterator candidates =
+                part.selected() instanceof FixedBitSet selected
+                        ? new BitSetIterator(selected, 0)
+                        : DocIdSetIterator.all(size);
+        for (int row = candidates.nextDoc(); row < size; row = candidates.nextDoc()) {
             if (!part.includes(row)) continue;
             byte[] fields = rows.fields(row);
             deadlineChecker.spend(ROW_STEPS + fields.length);
@@ -170,11 +193,19 @@ public final class ValueReader {
         void accept(PartRows rows, int row, Object value) throws IOException;
     }
 
-    private record Part(ViewPart rows, @Nullable FixedBitSet selected) {
+    private record Part(ViewPart rows, @Nullable FixedBitSet selected, int selectedRows) {
+
+        Part(ViewPart rows, @Nullable FixedBitSet selected) {
+            this(rows, selected, selected == null ? rows.size() : selected.cardinality());
+        }
+
+        /** Returns the number of postings that take as long to read as the selected rows. */
+        long postingBudget() {
+            return (long) selectedRows * IndexPlan.POSTINGS_PER_RECHECK;
+        }
+
         boolean includes(int row) {
-            return (selected == null || selected.get(row))
-                    && rows.isStored(row)
-                    && !rows.isTombstoned(row);
+            return (selected == null || selected.get(row)) && rows.isLive(row);
         }
     }
 

@@ -25,6 +25,7 @@ public final class LuceneSegment {
     private final LeafReader reader;
     private final @Nullable Bits stored;
     private final @Nullable FixedBitSet tombstones;
+    private final int tombstoneCount;
     private final @Nullable FixedBitSet withMainVector;
     private final MappedVectors vectors;
     private final SegmentNorms norms;
@@ -39,6 +40,7 @@ public final class LuceneSegment {
         this.reader = reader;
         this.stored = stored;
         this.tombstones = tombstones;
+        tombstoneCount = tombstones == null ? 0 : tombstones.cardinality();
         this.withMainVector = withMainVector;
         this.vectors = vectors;
         this.norms = norms;
@@ -93,7 +95,7 @@ public final class LuceneSegment {
 
     /** Returns the number of stored rows that have a tombstone. */
     public int tombstoneCount() {
-        return tombstones == null ? 0 : tombstones.cardinality();
+        return tombstoneCount;
     }
 
     /** Returns false if no document has attachments. */
@@ -103,7 +105,15 @@ public final class LuceneSegment {
 
     /** Returns a new row reader, for use by one thread. */
     public PartRows rows() {
-        return new SegmentRows(this);
+        return PartRows.of(reader);
+    }
+
+    FixedBitSet copyLiveRows() {
+        var rows = new FixedBitSet(size());
+        rows.set(0, size());
+        if (stored != null) stored.applyMask(rows, 0);
+        if (tombstones != null) rows.andNot(tombstones);
+        return rows;
     }
 
     RowState state(int doc) {
@@ -120,7 +130,7 @@ public final class LuceneSegment {
         return vectors;
     }
 
-    FloatVectorValues vectorValues() throws IOException {
+    static FloatVectorValues vectorValues(LeafReader reader) throws IOException {
         FloatVectorValues values = reader.getFloatVectorValues(RowDocument.VECTOR);
         if (values == null) {
             throw new CorruptIndexException("the segment has no vector field", reader.toString());

@@ -19,6 +19,7 @@ public final class MemtableView implements ViewPart {
     private final @Nullable Layer above;
     // Computed on first use. Concurrent readers may both compute it, which is harmless.
     private volatile @Nullable FixedBitSet withMainVector;
+    private volatile @Nullable FixedBitSet live;
 
     /**
      * @param above the active memtable if this is the frozen one, and otherwise null
@@ -47,6 +48,18 @@ public final class MemtableView implements ViewPart {
     @Override
     public boolean isLive(int row) {
         return state(row) == RowState.LIVE;
+    }
+
+    @Override
+    public FixedBitSet liveRows() {
+        FixedBitSet rows = live;
+        if (rows != null) return rows;
+        rows = new FixedBitSet(Math.max(1, size()));
+        for (int row = 0; row < size(); row++) {
+            if (isLive(row)) rows.set(row);
+        }
+        live = rows;
+        return rows;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.lynse.engine.memtable;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * Maps rows in the layers below a memtable to the memtable slots that override them. The lower
@@ -53,5 +54,10 @@ public final class Overlay {
 
     boolean hasOverrides(int segment) {
         return bySegment[segment] != null;
+    }
+
+    void forEachOverridden(int segment, IntConsumer action) {
+        SparseInts slots = bySegment[segment];
+        if (slots != null) slots.forEachIndex(action);
     }
 }

@@ -5,6 +5,7 @@ import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.MultivectorCodec;
 
 import org.apache.lucene.index.CorruptIndexException;
+import org.apache.lucene.index.LeafReader;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -17,6 +18,11 @@ import java.util.function.Predicate;
  * the view must stay retained during use.
  */
 public interface PartRows extends VectorRows {
+
+    /** Returns a reader for the rows of a segment, which need not be in a view. */
+    static PartRows of(LeafReader segment) {
+        return new SegmentRows(segment);
+    }
 
     /** Returns the row's fields as an LDBF1 object. The caller must not modify the array. */
     byte[] fields(int row) throws IOException;

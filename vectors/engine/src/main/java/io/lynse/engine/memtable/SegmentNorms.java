@@ -24,7 +24,7 @@ public final class SegmentNorms {
     synchronized float[] of(LuceneSegment segment) throws IOException {
         float[] cached = norms;
         if (cached != null) return cached;
-        FloatVectorValues values = segment.vectorValues();
+        FloatVectorValues values = LuceneSegment.vectorValues(segment.reader());
         var computed = new float[segment.size()];
         for (int doc = 0; doc < computed.length; doc++) {
             computed[doc] = norm(values.vectorValue(doc));

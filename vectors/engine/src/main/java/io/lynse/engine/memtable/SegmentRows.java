@@ -33,12 +33,10 @@ final class SegmentRows implements PartRows {
     private @Nullable NumericDocValues places;
     private @Nullable NumericDocValues hashes;
     private @Nullable FloatVectorValues vectors;
-    private final LuceneSegment segment;
     private final Map<String, BinaryDocValues> multivectors = new HashMap<>();
 
-    SegmentRows(LuceneSegment segment) {
-        this.segment = segment;
-        this.reader = segment.reader();
+    SegmentRows(LeafReader reader) {
+        this.reader = reader;
     }
 
     @Override
@@ -97,7 +95,7 @@ final class SegmentRows implements PartRows {
 
     @Override
     public float[] vector(int doc) throws IOException {
-        if (vectors == null) vectors = segment.vectorValues();
+        if (vectors == null) vectors = LuceneSegment.vectorValues(reader);
         return vectors.vectorValue(doc);
     }
 

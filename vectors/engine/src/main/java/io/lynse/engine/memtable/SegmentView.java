@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * One Lucene segment as seen by a view, with the replacements and tombstone changes of the
@@ -21,6 +22,9 @@ public final class SegmentView implements ViewPart {
     private final int dimension;
     private final @Nullable Layer frozen;
     private final @Nullable Layer active;
+
+    // Computed on first use. Concurrent readers may both compute it, which is harmless.
+    private volatile @Nullable FixedBitSet live;
 
     /**
      * @param segmentIndex the index of the segment in its set
@@ -64,6 +68,25 @@ public final class SegmentView implements ViewPart {
     @Override
     public boolean isLive(int doc) {
         return state(doc) == RowState.LIVE;
+    }
+
+    @Override
+    public @Nullable FixedBitSet liveRows() {
+        FixedBitSet known = live;
+        if (known != null || isAllLive()) return known;
+        FixedBitSet rows = segment.copyLiveRows();
+        IntConsumer update =
+                doc -> {
+                    if (isLive(doc)) {
+                        rows.set(doc);
+                    } else {
+                        rows.clear(doc);
+                    }
+                };
+        if (frozen != null) frozen.overlay().forEachOverridden(segmentIndex, update);
+        if (active != null) active.overlay().forEachOverridden(segmentIndex, update);
+        live = rows;
+        return rows;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.lynse.engine.memtable;
 
+import java.util.function.IntConsumer;
+
 /**
  * A sparse array of non-negative ints. Values are stored in pages of 64 that are allocated on first
  * use, so an unused index costs at most half a byte. Only one thread may write. Readers need no
@@ -29,5 +31,15 @@ final class SparseInts {
     int get(int index) {
         int[] page = pages[index >>> SHIFT];
         return page == null ? NONE : page[index & PAGE_SIZE - 1] - 1;
+    }
+
+    /** Visits the indexes that have a value. */
+    void forEachIndex(IntConsumer action) {
+        for (int number = 0; number < pages.length; number++) {
+            int[] page = pages[number];
+            for (int i = 0; page != null && i < PAGE_SIZE; i++) {
+                if (page[i] != 0) action.accept((number << SHIFT) + i);
+            }
+        }
     }
 }

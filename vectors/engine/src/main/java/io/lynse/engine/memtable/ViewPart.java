@@ -29,6 +29,9 @@ public sealed interface ViewPart extends VectorPart permits SegmentView, Memtabl
     /** Returns whether the row has a tombstone. The result is undefined for an obsolete row. */
     boolean isTombstoned(int row);
 
+    /** Returns the live rows. It may return null if all rows are live. Do not modify the result. */
+    @Nullable FixedBitSet liveRows();
+
     /** Returns false if no row has a tombstone, so that callers can skip the per-row check. */
     boolean mayHoldTombstones();
 

@@ -2,92 +2,166 @@ package io.lynse.engine.postings;
 
 import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.BytesRefBuilder;
+import org.apache.lucene.util.FixedBitSet;
+
+import java.util.Arrays;
 
 /**
- * An immutable inverted index over a range of the rows of one part. A posting is a row and a value:
- * a term frequency, or a component of a sparse vector. All postings are stored in two arrays,
- * sorted by term and then by row, and take 8 bytes each. Rows are numbered from the start of the
- * range.
+ * An immutable inverted index over a range of the rows of one part, on the heap or in a mapped
+ * file. A posting is a row and an optional value, such as a term frequency. Rows are numbered from
+ * the start of the range.
+ *
+ * <p>Terms are numbered in the order of their unsigned bytes. All postings form one sequence,
+ * sorted by term and then by row. The postings of a range of terms are therefore adjacent: counting
+ * them takes constant time, and they can be read in either direction.
  */
-public final class InvertedIndex implements Accountable {
+public abstract sealed class InvertedIndex implements Accountable permits HeapIndex, IndexFile {
+
+    /** The number of postings that loops read at once. */
+    static final int BLOCK_POSTINGS = 512;
+
+    /** The ints per posting: the row, and the bits of its value if it has one. */
+    final int stride;
+
     private final int firstRow;
     private final int size;
-    private final TermDictionary terms;
-    private final int[] starts;
-    private final int[] rows;
-    private final float[] values;
+    private final int termCount;
 
-    InvertedIndex(
-            int firstRow,
-            int size,
-            TermDictionary terms,
-            int[] starts,
-            int[] rows,
-            float[] values) {
+    InvertedIndex(int firstRow, int size, int termCount, int stride) {
         this.firstRow = firstRow;
         this.size = size;
-        this.terms = terms;
-        this.starts = starts;
-        this.rows = rows;
-        this.values = values;
+        this.termCount = termCount;
+        this.stride = stride;
     }
 
+    /** Returns the position of a term's first posting. {@link #termCount} gives the end of all. */
+    public abstract long start(int term);
+
+    /** Returns the bytes of a term, which are valid until the buffer changes. */
+    public abstract BytesRef term(int term, BytesRefBuilder buffer);
+
+    /** Returns the total length of all terms. */
+    abstract long termBytes();
+
+    abstract int postingInt(long offset);
+
+    /** Copies postings to the start of an array, with {@link #stride} ints each. */
+    abstract void read(long position, int count, int[] into);
+
     /** Returns the number that row 0 of this index has in the part. */
-    public int firstRow() {
+    public final int firstRow() {
         return firstRow;
     }
 
     /** Returns the number of rows, including those without postings. */
-    public int size() {
+    public final int size() {
         return size;
     }
 
-    public int termCount() {
-        return starts.length - 1;
-    }
-
-    /** Returns the number of a term, or {@link TermDictionary#ABSENT}. */
-    public int find(BytesRef term) {
-        return terms.find(term);
-    }
-
-    /** Returns the position of the first posting of a term. */
-    public int start(int term) {
-        return starts[term];
+    public final int termCount() {
+        return termCount;
     }
 
     /** Returns the position after the last posting of a term. */
-    public int end(int term) {
-        return starts[term + 1];
+    public final long end(int term) {
+        return start(term + 1);
     }
 
-    public int row(int position) {
-        return rows[position];
+    /** Returns the number of rows with a term. */
+    public final int count(int term) {
+        return (int) (end(term) - start(term));
     }
 
-    public float value(int position) {
-        return values[position];
+    public final int row(long position) {
+        return postingInt(position * stride);
     }
 
-    @Override
-    public long ramBytesUsed() {
-        return terms.bytes() + Integer.BYTES * (starts.length + 2L * rows.length);
+    public final float value(long position) {
+        return Float.intBitsToFloat(postingInt(position * stride + 1));
+    }
+
+    /** Returns the number of a term, or {@link TermDictionary#ABSENT}. */
+    public final int find(BytesRef target) {
+        int term = search(target, Integer.MAX_VALUE, /* skipEqual= */ false);
+        boolean found = term < termCount && term(term, new BytesRefBuilder()).bytesEquals(target);
+        return found ? term : TermDictionary.ABSENT;
+    }
+
+    /**
+     * Returns the first term that is at least the target, or greater if {@code skipEqual} is set.
+     *
+     * @param prefixBytes how many bytes of each term to compare
+     */
+    public final int search(BytesRef target, int prefixBytes, boolean skipEqual) {
+        var buffer = new BytesRefBuilder();
+        int low = 0;
+        int high = termCount;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            BytesRef term = term(middle, buffer);
+            int order =
+                    Arrays.compareUnsigned(
+                            term.bytes,
+                            term.offset,
+                            term.offset + Math.min(term.length, prefixBytes),
+                            target.bytes,
+                            target.offset,
+                            target.offset + target.length);
+            if (order < 0 || (order == 0 && skipEqual)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Returns the term of a posting. */
+    public final int termAt(long position) {
+        int low = 0;
+        int high = termCount - 1;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (end(middle) <= position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Sets the rows of the part that have a term from {@code fromTerm} up to {@code toTerm}. */
+    public final void addRows(int fromTerm, int toTerm, FixedBitSet rows) {
+        long position = start(fromTerm);
+        long end = start(toTerm);
+        var block = new int[blockSize(position, end) * stride];
+        for (; position < end; position += BLOCK_POSTINGS) {
+            int count = blockSize(position, end);
+            read(position, count, block);
+            for (int i = 0; i < count; i++) rows.set(firstRow + block[i * stride]);
+        }
+    }
+
+    static int blockSize(long position, long end) {
+        return (int) Math.min(BLOCK_POSTINGS, end - position);
     }
 
     /**
      * Returns the first position from {@code from} up to {@code end} whose row is at least the
      * target, or {@code end}. It gallops, because the target is usually close.
      */
-    int advance(int from, int end, int target) {
-        int low = from;
-        int high = from;
-        for (int step = 1; high < end && rows[high] < target; step *= 2) {
+    final long advance(long from, long end, int target) {
+        long low = from;
+        long high = from;
+        for (long step = 1; high < end && row(high) < target; step *= 2) {
             low = high + 1;
             high += Math.min(step, end - high);
         }
         while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (rows[middle] < target) {
+            long middle = (low + high) >>> 1;
+            if (row(middle) < target) {
                 low = middle + 1;
             } else {
                 high = middle;

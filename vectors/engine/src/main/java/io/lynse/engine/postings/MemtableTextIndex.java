@@ -32,19 +32,19 @@ public final class MemtableTextIndex<T extends Accountable> implements MemtableI
     /** Not a monitor, because its holder may be paused while other searches wait. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final RangeIndexKey<T> key;
+    private final PostingsKey<T> key;
     private final List<IndexedRun<T>> runs = new ArrayList<>();
     private boolean full;
     private final TextIndexMemory memory = new TextIndexMemory();
 
-    public MemtableTextIndex(RangeIndexKey<T> key) {
+    public MemtableTextIndex(PostingsKey<T> key) {
         this.key = key;
     }
 
     /** Returns the index that all views of a memtable share for a key. */
     @SuppressWarnings("unchecked") // The key built the index, so the key gives its type.
     public static <T extends Accountable> MemtableTextIndex<T> of(
-            MemtableView view, RangeIndexKey<T> key) {
+            MemtableView view, PostingsKey<T> key) {
         return view.indexes().get(key, MemtableTextIndex.class, () -> new MemtableTextIndex<>(key));
     }
 

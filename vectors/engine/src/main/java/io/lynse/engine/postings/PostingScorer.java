@@ -1,5 +1,9 @@
 package io.lynse.engine.postings;
 
+import org.apache.lucene.util.BitSetIterator;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 
@@ -30,6 +34,9 @@ public final class PostingScorer {
 
         /** Returns the score below which a row cannot enter the result. It never decreases. */
         float scoreMin();
+
+        /** Returns the only rows of the part that can enter the result, or null for all rows. */
+        @Nullable FixedBitSet selected();
     }
 
     /** Computes the score of one posting. */
@@ -37,16 +44,20 @@ public final class PostingScorer {
         double score(double weight, int row, float value);
     }
 
-    private static final int WINDOW_ROWS = 1024;
+    private static final int WINDOW_ROWS = 2048;
+
+    /** Finding one row among postings takes as long as scoring this many postings. */
+    private static final int POSTINGS_PER_PROBE = 4;
 
     /** The heap size of a scorer. */
-    public static final long BYTES = WINDOW_ROWS * (Double.BYTES + 1L);
+    public static final long BYTES = WINDOW_ROWS * (Double.BYTES + 2 * Integer.BYTES + 1L);
 
     /** Covers the rounding of a score to float32, so that pruning never removes a tie. */
     private static final double SLACK = 1 - 1e-6;
 
     private final double[] sums = new double[WINDOW_ROWS];
     private final long[] touched = new long[WINDOW_ROWS / Long.SIZE];
+    private final int[] block = new int[2 * WINDOW_ROWS];
     private final WorkTimer timer;
     private final boolean keepsZeroScores;
     // The first windows are small, because nothing can be pruned until the result is full.
@@ -79,8 +90,8 @@ public final class PostingScorer {
         private final InvertedIndex index;
         private final Formula formula;
         private final Ranking ranking;
-        private final int[] positions;
-        private final int[] ends;
+        private final long[] positions;
+        private final long[] ends;
         private final double[] weights;
         // The most that the terms from i onward can add to a score.
         private final double[] remaining;
@@ -93,8 +104,8 @@ public final class PostingScorer {
             this.formula = formula;
             this.ranking = ranking;
             essential = terms.size();
-            positions = new int[essential];
-            ends = new int[essential];
+            positions = new long[essential];
+            ends = new long[essential];
             weights = new double[essential];
             remaining = new double[essential + 1];
             for (int i = essential - 1; i >= 0; i--) {
@@ -108,11 +119,31 @@ public final class PostingScorer {
         }
 
         void run() throws IOException {
+            FixedBitSet selected = ranking.selected();
+            if (selected != null && isProbingFaster(selected)) {
+                probe(selected);
+                return;
+            }
             for (int base = nextWindow(); base < index.size(); base = nextWindow()) {
                 for (int term = 0; term < essential; term++) accumulate(term, base);
                 collect(base);
                 windowRows = Math.min(WINDOW_ROWS, 2 * windowRows);
             }
+        }
+
+        private boolean isProbingFaster(FixedBitSet selected) {
+            long postings = 0;
+            for (int term = 0; term < ends.length; term++) postings += ends[term] - positions[term];
+            return (long) selected.cardinality() * ends.length * POSTINGS_PER_PROBE < postings;
+        }
+
+        /** Looks up each selected row, so that the cost does not grow with the other rows. */
+        private void probe(FixedBitSet selected) throws IOException {
+            essential = 0;
+            int first = index.firstRow();
+            var rows = new BitSetIterator(selected, 0);
+            for (int row = rows.advance(first); row < first + index.size(); row = rows.nextDoc())
+                complete(row - first, 0);
         }
 
         /** Drops terms that are no longer essential, and returns the next row of the others. */
@@ -129,17 +160,20 @@ public final class PostingScorer {
 
         private void accumulate(int term, int base) {
             double weight = weights[term];
-            int end = ends[term];
-            int position = positions[term];
-            for (; position < end; position++) {
-                int row = index.row(position);
+            long start = positions[term];
+            long end =
+                    index.advance(
+                            start, ends[term], base + Math.min(windowRows, index.size() - base));
+            int count = (int) (end - start);
+            index.read(start, count, block);
+            for (int i = 0; i < count; i++) {
+                int row = block[2 * i];
                 int offset = row - base;
-                if (offset >= windowRows) break;
-                sums[offset] += formula.score(weight, row, index.value(position));
+                sums[offset] += formula.score(weight, row, Float.intBitsToFloat(block[2 * i + 1]));
                 touched[offset >>> 6] |= 1L << offset;
             }
-            timer.spend(1 + position - positions[term]);
-            positions[term] = position;
+            timer.spend(1 + count);
+            positions[term] = end;
         }
 
         private void collect(int base) throws IOException {
@@ -157,17 +191,19 @@ public final class PostingScorer {
         /** Adds the scores of the other terms, unless the row falls out of reach first. */
         private void complete(int row, double essentialSum) throws IOException {
             double sum = essentialSum;
+            boolean sharesTerm = essential > 0;
             timer.spend(positions.length - essential);
             for (int term = essential; term < positions.length; term++) {
-                int position = index.advance(positions[term], ends[term], row);
+                long position = index.advance(positions[term], ends[term], row);
                 positions[term] = position;
                 if (position < ends[term] && index.row(position) == row) {
                     sum += formula.score(weights[term], row, index.value(position));
+                    sharesTerm = true;
                 }
                 if (sum + remaining[term + 1] < cutoff) return;
             }
             float score = round(sum);
-            if (score == 0 && !keepsZeroScores) return;
+            if (score == 0 && !(keepsZeroScores && sharesTerm)) return;
             ranking.offer(index.firstRow() + row, score);
             updateCutoff();
         }

@@ -2,8 +2,12 @@ package io.lynse.engine.postings;
 
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.BytesRefBuilder;
+import org.apache.lucene.util.BytesRefComparator;
+import org.apache.lucene.util.StringSorter;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Numbers distinct byte strings from 0, in order of insertion. Unlike Lucene's BytesRefHash, it
@@ -36,6 +40,36 @@ public final class TermDictionary {
         table[slot] = size;
         if (2 * size > table.length) rehash();
         return size - 1;
+    }
+
+    /** Points a reference at the bytes of a term. */
+    void get(int number, BytesRef into) {
+        into.bytes = text;
+        into.offset = offsets[number];
+        into.length = offsets[number + 1] - offsets[number];
+    }
+
+    /** Returns the numbers of all terms, in the order of their bytes. */
+    int[] sorted() {
+        int[] numbers = IntStream.range(0, size).toArray();
+        new StringSorter(BytesRefComparator.NATURAL) {
+            @Override
+            protected void get(BytesRefBuilder unused, BytesRef result, int i) {
+                TermDictionary.this.get(numbers[i], result);
+            }
+
+            @Override
+            protected void swap(int i, int j) {
+                int number = numbers[i];
+                numbers[i] = numbers[j];
+                numbers[j] = number;
+            }
+        }.sort(0, size);
+        return numbers;
+    }
+
+    int textBytes() {
+        return offsets[size];
     }
 
     int size() {

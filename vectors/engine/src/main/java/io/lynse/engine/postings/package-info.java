@@ -1,4 +1,4 @@
-/** In-memory inverted indexes and top-k scoring, shared by text search and sparse search. */
+/** Inverted indexes on the heap and in mapped files, and top-k scoring. */
 @NullMarked
 package io.lynse.engine.postings;
 

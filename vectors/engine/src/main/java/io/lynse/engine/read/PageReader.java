@@ -95,13 +95,13 @@ public final class PageReader {
             var part = new PartScan(matching, p, request.scope().tombstones());
             StampIndex index =
                     part.part instanceof SegmentView segment && part.rowsMax() > wanted
-                            ? indexes.getOrBuild(segment, StampIndex.KEY, deadline)
+                            ? indexes.getOrScan(segment, StampIndex.KEY, part.rowsMax(), deadline)
                             : null;
             if (index == null) {
                 unordered.add(part);
                 continue;
             }
-            int from = after == null ? 0 : index.firstAtOrAfter(after.stamp(), part.rows);
+            int from = after == null ? 0 : index.firstAtOrAfter(after.stamp());
             if (from < part.part.size()) {
                 ordered.add(new OrderedRows(part, index, from, part.stamp(index.row(from))));
             }
@@ -139,6 +139,11 @@ public final class PageReader {
 
         long count() throws IOException {
             if (part instanceof SegmentView segment && segment.isAllLive()) return rowsMax();
+            if (tombstones == Tombstones.EXCLUDE
+                    && selected != null
+                    && part instanceof SegmentView
+                    && part.liveRows() instanceof FixedBitSet live)
+                return FixedBitSet.intersectionCount(selected, live);
             long count = 0;
             DocIdSetIterator candidates = candidates();
             while (candidates.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {

@@ -46,4 +46,9 @@ public final class PartRanking implements PostingScorer.Ranking {
     public float scoreMin() {
         return scoreMin;
     }
+
+    @Override
+    public @Nullable FixedBitSet selected() {
+        return selected;
+    }
 }

@@ -1,14 +1,15 @@
 package io.lynse.engine.sparse;
 
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
 import io.lynse.engine.postings.TermDictionary;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 
+import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -30,39 +31,18 @@ final class FrequencyCounter {
         this.timer = timer;
     }
 
-    /**
-     * Counts the live rows of a segment with its indexes, which also contain the other rows.
-     *
-     * @param corpus the rows that count if they are live, or null for all
-     * @param sparseRows the rows that have a sparse vector
-     */
-    void addIndexed(
-            SegmentView segment,
-            @Nullable FixedBitSet corpus,
-            InvertedIndex index,
-            FixedBitSet sparseRows) {
-        boolean allCount = corpus == null && segment.isAllLive();
-        if (allCount) {
-            rows += sparseRows.cardinality();
-        } else {
-            timer.spend(segment.size());
-            for (int row = 0; row < segment.size(); row++) {
-                if (sparseRows.get(row) && counts(segment, corpus, row)) rows++;
-            }
-        }
-        for (int i = 0; i < indices.length; i++) {
-            int term = index.find(SparseIndexKey.term(indices[i]));
-            if (term == TermDictionary.ABSENT) continue;
-            int postings = index.end(term) - index.start(term);
-            if (allCount) {
-                frequencies[i] += postings;
-                continue;
-            }
-            timer.spend(postings);
-            for (int position = index.start(term); position < index.end(term); position++) {
-                if (counts(segment, corpus, index.row(position))) frequencies[i]++;
-            }
-        }
+    /** Counts some rows of a segment with its index, which also contains the other rows. */
+    void addIndexed(InvertedIndex index, CountedRows corpus) {
+        rows += count(index, SparseIndexKey.HAS_VECTOR, corpus);
+        for (int i = 0; i < indices.length; i++)
+            frequencies[i] += count(index, SparseIndexKey.term(indices[i]), corpus);
+    }
+
+    private int count(InvertedIndex index, BytesRef bytes, CountedRows corpus) {
+        int term = index.find(bytes);
+        if (term == TermDictionary.ABSENT) return 0;
+        timer.spend(index.count(term));
+        return corpus.count(index, term);
     }
 
     /** Counts the live rows of a part by reading their vectors. */

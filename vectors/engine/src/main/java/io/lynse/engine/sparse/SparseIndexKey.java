@@ -1,32 +1,56 @@
 package io.lynse.engine.sparse;
 
 import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.InvertedIndexBuilder;
+import io.lynse.engine.postings.PostingsKey;
 import io.lynse.model.attachment.SparseVector;
 
 import org.apache.lucene.util.BitUtil;
 import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
+import java.util.List;
 
 /** Identifies the inverted index of a segment's sparse vectors. A term is a 4-byte vector index. */
-record SparseIndexKey(SparseField field) implements SegmentIndexKey<InvertedIndex> {
+public record SparseIndexKey(SparseField field) implements PostingsKey<InvertedIndex> {
+
+    public static final String KIND = "sparse";
+
+    /** The term of every row that has a vector. */
+    static final BytesRef HAS_VECTOR = new BytesRef();
+
+    /** Returns the key for a named vector, or for the unnamed one if the name is null. */
+    public static SparseIndexKey of(@Nullable String name) {
+        return new SparseIndexKey(new SparseField(name));
+    }
+
     @Override
-    public InvertedIndex build(SegmentView segment, BuildMemory memory) throws IOException {
-        var builder = InvertedIndexBuilder.ofAllTerms(0, memory);
-        PartRows rows = segment.rows();
-        for (int row = 0; row < segment.size(); row++) {
-            memory.beforeRow(row);
+    public List<String> definition() {
+        return field.name() instanceof String name ? List.of(KIND, name) : List.of(KIND);
+    }
+
+    @Override
+    public boolean hasValues() {
+        return true;
+    }
+
+    @Override
+    public InvertedIndex open(InvertedIndex postings) {
+        return postings;
+    }
+
+    @Override
+    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
+        BytesRef term = term(0);
+        return (row, builder) -> {
             SparseVector vector = field.of(rows.attachments(row));
-            for (int i = 0; i < vector.size(); i++)
-                builder.add(term(vector.index(i)), vector.value(i));
-            builder.finishRow();
-        }
-        return builder.build();
+            if (vector.size() > 0) builder.add(HAS_VECTOR, 0);
+            for (int i = 0; i < vector.size(); i++) {
+                BitUtil.VH_LE_INT.set(term.bytes, 0, (int) vector.index(i));
+                builder.add(term, vector.value(i));
+            }
+        };
     }
 
     static BytesRef term(long index) {

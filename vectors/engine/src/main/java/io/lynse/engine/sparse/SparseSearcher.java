@@ -6,6 +6,7 @@ import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
 import io.lynse.engine.postings.PostingScorer;
 import io.lynse.engine.postings.TermDictionary;
@@ -22,7 +23,6 @@ import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.index.Metric;
 
-import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -81,7 +81,11 @@ public final class SparseSearcher {
             var ranking = new PartRanking(ranked, scope, partIndex);
             InvertedIndex index =
                     part instanceof SegmentView segment
-                            ? cache.getOrBuild(segment, new SparseIndexKey(field), deadline)
+                            ? cache.getOrScan(
+                                    segment,
+                                    new SparseIndexKey(field),
+                                    scope.size(partIndex),
+                                    deadline)
                             : null;
             if (index == null) {
                 scan(part, field, query, ranking, timer);
@@ -114,13 +118,10 @@ public final class SparseSearcher {
             if (!part.mayHoldAttachments()) continue;
             if (part instanceof SegmentView segment) {
                 InvertedIndex index =
-                        cache.getOrBuild(segment, new SparseIndexKey(field), deadline);
-                FixedBitSet sparseRows =
-                        index == null
-                                ? null
-                                : cache.getOrBuild(segment, new SparseRowsKey(field), deadline);
-                if (index != null && sparseRows != null) {
-                    counter.addIndexed(segment, corpus.selected(i), index, sparseRows);
+                        cache.getOrScan(
+                                segment, new SparseIndexKey(field), corpus.size(i), deadline);
+                if (index != null) {
+                    counter.addIndexed(index, new CountedRows(segment, corpus.selected(i)));
                     continue;
                 }
             }

@@ -1,6 +1,7 @@
 package io.lynse.engine.text;
 
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
 
 import org.apache.lucene.util.FixedBitSet;
@@ -13,17 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The documents of one text index for one view and filter: the live rows that pass the filter and
- * have text. Creating a slice takes a pass over the selected rows. Thread-safe.
+ * have text. Creating a slice takes a pass over those rows, or over the others if they are few.
+ * Thread-safe.
  */
 final class CorpusSlice {
-    /** Shorter posting lists are counted for each query, which bounds the cached counts. */
-    private static final int CACHED_POSTINGS_MIN = 512;
-
     // Weak, so that a cached slice does not keep the memtables of an old view reachable.
     private final WeakReference<ViewPart> part;
     private final @Nullable FixedBitSet selected;
     private final InvertedIndex postings;
-    private final FixedBitSet rows;
+    private final CountedRows rows;
     private final int documents;
     private final long tokens;
     private final Map<Integer, Integer> frequencies = new ConcurrentHashMap<>();
@@ -31,23 +30,29 @@ final class CorpusSlice {
     /**
      * @param selected the rows of the part that pass the filter, or null if there is no filter
      */
-    CorpusSlice(
-            InvertedIndex postings, int[] lengths, ViewPart part, @Nullable FixedBitSet selected) {
+    CorpusSlice(TextIndex index, ViewPart part, @Nullable FixedBitSet selected) {
         this.part = new WeakReference<>(part);
         this.selected = selected;
-        this.postings = postings;
-        rows = new FixedBitSet(lengths.length);
-        long total = 0;
-        for (int row = 0; row < lengths.length; row++) {
-            int inPart = postings.firstRow() + row;
-            if (lengths[row] > 0
-                    && (selected == null || selected.get(inPart))
-                    && part.isLive(inPart)) {
-                rows.set(row);
-                total += lengths[row];
+        postings = index.postings();
+        rows = new CountedRows(part, selected);
+        int first = postings.firstRow();
+        int[] excluded = rows.fewExcluded();
+        int withText = excluded == null ? 0 : index.documents();
+        long total = excluded == null ? 0 : index.tokens();
+        if (excluded == null) {
+            for (int row = rows.next(first); row < index.endRow(); row = rows.next(row + 1)) {
+                int length = index.length(row - first);
+                if (length > 0) withText++;
+                total += length;
+            }
+        } else {
+            for (int row : excluded) {
+                int length = row >= first && row < index.endRow() ? index.length(row - first) : 0;
+                if (length > 0) withText--;
+                total -= length;
             }
         }
-        documents = rows.cardinality();
+        documents = withText;
         tokens = total;
     }
 
@@ -65,16 +70,12 @@ final class CorpusSlice {
 
     /** Returns the number of documents that contain a term of the index. */
     int documentFrequency(int term) {
-        return postings.end(term) - postings.start(term) < CACHED_POSTINGS_MIN
+        return postings.count(term) < TextIndex.CACHED_POSTINGS_MIN
                 ? count(term)
                 : frequencies.computeIfAbsent(term, this::count);
     }
 
     private int count(int term) {
-        int count = 0;
-        for (int position = postings.start(term); position < postings.end(term); position++) {
-            if (rows.get(postings.row(position))) count++;
-        }
-        return count;
+        return rows.count(postings, term);
     }
 }

@@ -27,14 +27,13 @@ final class FieldAnalyzer {
         picker = fields.isEmpty() ? null : new FieldPicker(fields);
     }
 
-    /** Adds the tokens of an LDBF1 object to the builder as one row. */
-    void addRow(byte[] encoded, InvertedIndexBuilder builder) {
+    /** Adds the tokens of an LDBF1 object to the builder's current row. */
+    void addTokens(byte[] encoded, InvertedIndexBuilder builder) {
         add(
                 picker == null
                         ? Fields.trusted(encoded).toMap()
                         : Arrays.asList(picker.pick(encoded, 0)),
                 builder);
-        builder.finishRow();
     }
 
     private void add(@Nullable Object value, InvertedIndexBuilder builder) {

@@ -3,15 +3,19 @@ package io.lynse.engine.text;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.InvertedIndexBuilder;
 import io.lynse.engine.postings.TermDictionary;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.text.QueryTerms.QueryTerm;
 
 import org.apache.lucene.util.Accountable;
+import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The postings, document lengths and score bounds of a range of rows. Thread-safe. */
 final class TextIndex implements Accountable {
@@ -26,40 +30,51 @@ final class TextIndex implements Accountable {
         }
     }
 
+    /** The largest frequency of a term in a row, and the largest share of a row's tokens. */
+    private record Maxima(float frequency, float density) {}
+
+    /**
+     * Every row has this term, whose value has the bits of the row's length. It is not valid UTF-8.
+     */
+    static final BytesRef LENGTH = new BytesRef(new byte[] {(byte) 0xFF});
+
+    /** Shorter posting lists are read for each query, which bounds what is cached about terms. */
+    static final int CACHED_POSTINGS_MIN = 512;
+
     private final InvertedIndex postings;
-    private final int[] lengths;
-    private final float[] frequencyMax;
-    private final float[] densityMax;
+    private final long firstLength;
+    private final Map<Integer, Maxima> maxima = new ConcurrentHashMap<>();
     private final int documents;
     private final long tokens;
     // The slices of the latest search without a filter and the latest search with one.
     private volatile @Nullable CorpusSlice unfiltered;
     private volatile @Nullable CorpusSlice filtered;
 
-    /**
-     * @param lengths the number of tokens in each row
-     */
-    TextIndex(InvertedIndex postings, int[] lengths) {
+    TextIndex(InvertedIndex postings) {
         this.postings = postings;
-        this.lengths = lengths;
-        frequencyMax = new float[postings.termCount()];
-        densityMax = new float[postings.termCount()];
-        for (int term = 0; term < frequencyMax.length; term++) {
-            for (int position = postings.start(term); position < postings.end(term); position++) {
-                float frequency = postings.value(position);
-                float density = Math.nextUp(frequency / lengths[postings.row(position)]);
-                frequencyMax[term] = Math.max(frequencyMax[term], frequency);
-                densityMax[term] = Math.max(densityMax[term], density);
-            }
-        }
+        firstLength = postings.size() == 0 ? 0 : postings.start(postings.find(LENGTH));
         int withText = 0;
         long total = 0;
-        for (int length : lengths) {
+        for (int row = 0; row < postings.size(); row++) {
+            int length = length(row);
             if (length > 0) withText++;
             total += length;
         }
         documents = withText;
         tokens = total;
+    }
+
+    /** Records the length of the current row, after its last token. */
+    static void addLength(InvertedIndexBuilder builder) {
+        builder.add(LENGTH, Float.intBitsToFloat(builder.occurrences()));
+    }
+
+    int documents() {
+        return documents;
+    }
+
+    long tokens() {
+        return tokens;
     }
 
     InvertedIndex postings() {
@@ -72,19 +87,34 @@ final class TextIndex implements Accountable {
     }
 
     int length(int row) {
-        return lengths[row];
+        return Float.floatToRawIntBits(postings.value(firstLength + row));
     }
 
     double scoreMax(Bm25 bm25, int term, double weight) {
-        return bm25.scoreMax(weight, frequencyMax[term], densityMax[term]);
+        Maxima found =
+                postings.count(term) < CACHED_POSTINGS_MIN
+                        ? findMaxima(term)
+                        : maxima.computeIfAbsent(term, this::findMaxima);
+        return bm25.scoreMax(weight, found.frequency, found.density);
+    }
+
+    private Maxima findMaxima(int term) {
+        float frequencyMax = 0;
+        float densityMax = 0;
+        long end = postings.end(term);
+        for (long position = postings.start(term); position < end; position++) {
+            float frequency = postings.value(position);
+            frequencyMax = Math.max(frequencyMax, frequency);
+            densityMax =
+                    Math.max(densityMax, Math.nextUp(frequency / length(postings.row(position))));
+        }
+        return new Maxima(frequencyMax, densityMax);
     }
 
     /** Returns the approximate heap size, with one byte per row for the cached slices. */
     @Override
     public long ramBytesUsed() {
-        return postings.ramBytesUsed()
-                + 5L * lengths.length
-                + 2L * Float.BYTES * frequencyMax.length;
+        return postings.ramBytesUsed() + postings.size();
     }
 
     /**
@@ -104,7 +134,7 @@ final class TextIndex implements Accountable {
         for (int i = 0; i < terms.size(); i++) {
             int term = postings.find(terms.get(i).bytes());
             if (term == TermDictionary.ABSENT) continue;
-            int all = postings.end(term) - postings.start(term);
+            int all = postings.count(term);
             timer.spend(all);
             totals.documentFrequencies[i] += slice == null ? all : slice.documentFrequency(term);
         }
@@ -117,7 +147,7 @@ final class TextIndex implements Accountable {
         if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) {
             return null;
         }
-        var slice = new CorpusSlice(postings, lengths, part, selected);
+        var slice = new CorpusSlice(this, part, selected);
         if (selected == null) {
             unfiltered = slice;
         } else {

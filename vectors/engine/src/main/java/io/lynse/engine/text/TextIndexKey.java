@@ -2,28 +2,30 @@ package io.lynse.engine.text;
 
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.InvertedIndexBuilder;
-import io.lynse.engine.postings.RangeIndexKey;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.PostingsKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.text.Language;
 
 import org.apache.lucene.util.RamUsageEstimator;
 
-import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Identifies the text index over one set of fields, in one language.
  *
  * @param fields the field names, or empty for all fields
  */
-record TextIndexKey(List<String> fields, Language language) implements RangeIndexKey<TextIndex> {
+public record TextIndexKey(List<String> fields, Language language)
+        implements PostingsKey<TextIndex> {
+    public static final String KIND = "bm25";
+
     static final int FIELDS_MAX = 256;
     private static final int NAME_CHARS_MAX = 16_384;
 
-    TextIndexKey {
+    public TextIndexKey {
         if (fields.size() > FIELDS_MAX
                 || fields.stream().mapToLong(String::length).sum() > NAME_CHARS_MAX) {
             throw new LynseException(
@@ -40,15 +42,33 @@ record TextIndexKey(List<String> fields, Language language) implements RangeInde
         return RamUsageEstimator.sizeOfCollection(fields);
     }
 
+    /** Returns the key with the parameters of a {@link #definition}. */
+    public static TextIndexKey parse(List<String> parameters) {
+        return new TextIndexKey(
+                parameters.subList(1, parameters.size()), Language.parse(parameters.getFirst()));
+    }
+
     @Override
-    public TextIndex build(ViewPart part, int from, int to, BuildMemory memory) throws IOException {
-        var builder = InvertedIndexBuilder.ofAllTerms(from, memory);
+    public List<String> definition() {
+        return Stream.concat(Stream.of(KIND, language.label()), fields.stream()).toList();
+    }
+
+    @Override
+    public boolean hasValues() {
+        return true;
+    }
+
+    @Override
+    public TextIndex open(InvertedIndex postings) {
+        return new TextIndex(postings);
+    }
+
+    @Override
+    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         var analyzer = new FieldAnalyzer(fields, language);
-        PartRows rows = part.rows();
-        for (int row = from; row < to; row++) {
-            memory.beforeRow(row);
-            analyzer.addRow(rows.fields(row), builder);
-        }
-        return new TextIndex(builder.build(), builder.lengths());
+        return (row, builder) -> {
+            analyzer.addTokens(rows.fields(row), builder);
+            TextIndex.addLength(builder);
+        };
     }
 }

@@ -142,7 +142,7 @@ final class TextSearch {
     private void forEachIndex(IndexVisitor visitor) throws IOException {
         for (int part = 0; part < parts.size(); part++) {
             int covered = 0;
-            for (TextIndex index : cachedIndexes(parts.get(part))) {
+            for (TextIndex index : cachedIndexes(part)) {
                 timer.checkDeadline();
                 visitor.visit(part, index);
                 covered = index.endRow();
@@ -151,10 +151,10 @@ final class TextSearch {
         }
     }
 
-    private List<TextIndex> cachedIndexes(ViewPart part) throws IOException {
-        return switch (part) {
+    private List<TextIndex> cachedIndexes(int part) throws IOException {
+        return switch (parts.get(part)) {
             case SegmentView segment -> {
-                TextIndex index = cache.getOrBuild(segment, key, deadline);
+                TextIndex index = cache.getOrScan(segment, key, scope.size(part), deadline);
                 yield index == null ? List.of() : List.of(index);
             }
             case MemtableView memtable ->
@@ -169,6 +169,7 @@ final class TextSearch {
         PartRows rows = part.rows();
         var analyzer = new FieldAnalyzer(key.fields(), key.language());
         TermDictionary dictionary = terms.dictionary();
+        dictionary.add(TextIndex.LENGTH);
         memory.countHeap(SCAN_BYTES);
         for (int row = from; row < part.size(); ) {
             var builder = InvertedIndexBuilder.ofTerms(row, dictionary);
@@ -177,12 +178,12 @@ final class TextSearch {
                 if ((selected == null || selected.get(row)) && part.isLive(row)) {
                     byte[] fields = rows.fields(row);
                     timer.spend(fields.length);
-                    analyzer.addRow(fields, builder);
-                } else {
-                    builder.finishRow();
+                    analyzer.addTokens(fields, builder);
                 }
+                TextIndex.addLength(builder);
+                builder.finishRow();
             }
-            visitor.visit(partIndex, new TextIndex(builder.build(), builder.lengths()));
+            visitor.visit(partIndex, new TextIndex(builder.build()));
         }
         memory.uncountHeap(SCAN_BYTES);
     }

@@ -38,7 +38,7 @@ import java.util.Arrays;
  * </pre>
  */
 record GraphCodeFile(
-        GraphCodeDirectory directory, SegmentInfo segment, int dimension, Metric metric) {
+        SidecarDirectory directory, SegmentInfo segment, int dimension, Metric metric) {
 
     private static final Logger log = LoggerFactory.getLogger(GraphCodeFile.class);
 
@@ -53,7 +53,7 @@ record GraphCodeFile(
         for (Directory layer = segment.directory();
                 layer instanceof FilterDirectory filter;
                 layer = filter.getDelegate()) {
-            if (layer instanceof GraphCodeDirectory codes && codes.isWorthStoring(bytes)) {
+            if (layer instanceof SidecarDirectory codes && codes.isWorthStoring(bytes)) {
                 return new GraphCodeFile(codes, segment.getSegmentInfo().info, dimension, metric);
             }
         }
@@ -123,6 +123,6 @@ record GraphCodeFile(
     }
 
     private String name() {
-        return segment.name + GraphCodeDirectory.SUFFIX;
+        return segment.name + SidecarDirectory.SUFFIX;
     }
 }

@@ -1,13 +1,12 @@
 package io.lynse.engine.index.hnsw;
 
-import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.SegmentCommitInfo;
 
 import java.io.IOException;
 import java.util.List;
 
 /** A merge that builds a graph for the merged segment. */
-final class GraphMerge extends MergePolicy.OneMerge {
+final class GraphMerge extends TrackedMerge {
 
     private final GraphSpec spec;
     private volatile boolean finished;

@@ -6,6 +6,7 @@ import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.FilterMergePolicy;
 import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeTrigger;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -56,6 +58,9 @@ public final class GraphMerges {
 
     private static final double FLAT_SEGMENT_MIB_MIN = 32;
     private static final double FLAT_SEGMENT_MIB_MAX = 5 << 10;
+
+    /** The merge of the current thread, which Lucene does not pass to the warmer. */
+    private static final ScopedValue<MergePolicy.OneMerge> RUNNING = ScopedValue.newInstance();
 
     /** The backoff after a merge fails to write. */
     public static final Duration FAILURE_BACKOFF = Duration.ofMinutes(1);
@@ -113,8 +118,12 @@ public final class GraphMerges {
         tiered.setNoCFSRatio(0);
     }
 
-    /** Installs this merge policy and scheduler in a writer configuration. */
-    public void configure(IndexWriterConfig config) {
+    /**
+     * Installs this merge policy and scheduler in a writer configuration.
+     *
+     * @param indexer receives each merged segment before it is published
+     */
+    public void configure(IndexWriterConfig config, BiConsumer<LeafReader, TrackedMerge> indexer) {
         var scheduler = new Scheduler();
         scheduler.setMaxMergesAndThreads(MERGES_MAX, THREADS_MAX);
         scheduler.disableAutoIOThrottle();
@@ -122,7 +131,10 @@ public final class GraphMerges {
         config.setMergePolicy(policy);
         // Lucene publishes a merged segment after the warmer, so its first search is already fast.
         config.setMergedSegmentWarmer(
-                segment -> builds.memory().load(segment, replacedSize(), this::checkAborted));
+                segment -> {
+                    if (RUNNING.get() instanceof TrackedMerge merge) indexer.accept(segment, merge);
+                    builds.memory().load(segment, replacedSize(), this::checkAborted);
+                });
     }
 
     /** Starts to load the reader's graphs that searches will use. Does not block. */
@@ -313,7 +325,7 @@ public final class GraphMerges {
             if (isBackingOff()) return null;
             tiered.setMaxMergedSegmentMB(flatSegmentMibMax());
             GraphSpec spec = requested;
-            if (spec == null) return super.findMerges(trigger, infos, context);
+            if (spec == null) return tieredMerges(trigger, infos, context);
             Set<SegmentCommitInfo> merging = context.getMergingSegments();
             GraphMerge last = proposed;
             boolean building =
@@ -332,6 +344,13 @@ public final class GraphMerges {
                 case GraphPlan.UpToDate(), GraphPlan.TooLarge _ ->
                         flatMerge(trigger, infos, context, spec);
             };
+        }
+
+        private @Nullable MergeSpecification tieredMerges(
+                MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
+            MergeSpecification found = super.findMerges(trigger, infos, context);
+            if (found != null) found.merges.replaceAll(merge -> new TrackedMerge(merge.segments));
+            return found;
         }
 
         private MergeSpecification graphMerge(
@@ -363,7 +382,7 @@ public final class GraphMerges {
                 }
                 if (flat && !firstBuild.contains(info.info.name)) rest.add(info);
             }
-            MergeSpecification found = super.findMerges(trigger, rest, context);
+            MergeSpecification found = tieredMerges(trigger, rest, context);
             if (found == null || found.merges.size() < 2) return found;
             var first = new MergeSpecification();
             first.add(found.merges.getFirst());
@@ -382,7 +401,12 @@ public final class GraphMerges {
         protected void doMerge(MergeSource source, MergePolicy.OneMerge merge) throws IOException {
             boolean done = false;
             try {
-                super.doMerge(source, merge);
+                ScopedValue.where(RUNNING, merge)
+                        .call(
+                                () -> {
+                                    super.doMerge(source, merge);
+                                    return true;
+                                });
                 done = true; // Also reached if the merge was aborted.
             } finally {
                 if (!done) countFailure(merge);

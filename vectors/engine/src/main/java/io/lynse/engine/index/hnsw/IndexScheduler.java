@@ -1,5 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.indexfile.IndexFileResources;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.resource.TaskPool;
 
@@ -11,19 +12,28 @@ public final class IndexScheduler implements AutoCloseable {
 
     private final GraphBuilds builds;
     private final TaskGroup tasks;
+    private final IndexFileResources indexFiles;
     private volatile Runnable checkpointRequest = () -> {};
 
-    /** Uses a private thread. */
+    /** Uses private threads. */
     public IndexScheduler(GraphBuilds builds) {
-        this(builds, TaskPool.fixed("lynse-index", 1).exclusiveGroup());
+        this(
+                builds,
+                TaskPool.fixed("lynse-index", 1).exclusiveGroup(),
+                IndexFileResources.of(TaskPool.lowPriority("lynse-field-index").exclusiveGroup()));
     }
 
     /**
      * @param tasks is closed together with this
      */
-    public IndexScheduler(GraphBuilds builds, TaskGroup tasks) {
+    public IndexScheduler(GraphBuilds builds, TaskGroup tasks, IndexFileResources indexFiles) {
+        this.indexFiles = indexFiles;
         this.builds = builds;
         this.tasks = tasks;
+    }
+
+    public IndexFileResources indexFiles() {
+        return indexFiles;
     }
 
     public GraphBuilds builds() {
@@ -75,5 +85,6 @@ public final class IndexScheduler implements AutoCloseable {
     @Override
     public void close() {
         tasks.close();
+        indexFiles.close();
     }
 }

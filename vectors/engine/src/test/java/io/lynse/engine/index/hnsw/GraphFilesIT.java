@@ -261,7 +261,7 @@ class GraphFilesIT {
 
     @Test
     void storedCodesLiveAsLongAsTheirSegment(@TempDir Path path) throws IOException {
-        try (GraphCodeDirectory stored = onDisk(path, rows(), 0)) {
+        try (SidecarDirectory stored = onDisk(path, rows(), 0)) {
             Path file = Files.createFile(path.resolve("_0.codes"));
             Path orphan = Files.createFile(path.resolve("_9.codes"));
             stored.deleteOrphans();
@@ -332,12 +332,11 @@ class GraphFilesIT {
         return IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
     }
 
-    private static GraphCodeDirectory onDisk(Path path, List<float[]> rows, long softFreeBytes)
+    private static SidecarDirectory onDisk(Path path, List<float[]> rows, long softFreeBytes)
             throws IOException {
         Directory source = segment(new LuceneWriterFormat(), rows);
         var target =
-                new GraphCodeDirectory(
-                        new MMapDirectory(path), 0, new Watermarks(softFreeBytes, 0));
+                new SidecarDirectory(new MMapDirectory(path), 0, new Watermarks(softFreeBytes, 0));
         for (String name : source.listAll()) target.copyFrom(source, name, name, IOContext.DEFAULT);
         return target;
     }

@@ -135,7 +135,7 @@ class GraphMergesIT {
                                         return vectors;
                                     }
                                 });
-        merges.configure(config);
+        merges.configure(config, (_, _) -> {});
         writer = new IndexWriter(disk, config);
     }
 

@@ -9,17 +9,23 @@ import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * Keeps each {@link GraphCodeFile} as long as its segment. The files belong to no commit, so
- * snapshots and backups omit them, and Lucene would delete them if this class did not hide them. A
- * release without this class therefore deletes them when it opens the index.
+ * Keeps each {@link GraphCodeFile} and index file as long as its segment. The files belong to no
+ * commit, so snapshots and backups omit them, and Lucene would delete them if this class did not
+ * hide them. A release that does not know a suffix therefore deletes its files when it opens the
+ * index.
  */
-public final class GraphCodeDirectory extends FilterDirectory {
+public final class SidecarDirectory extends FilterDirectory {
+
+    public static final String INDEX_SUFFIX = ".index";
 
     static final String SUFFIX = ".codes";
     private static final String SEGMENT_INFO_SUFFIX = ".si";
@@ -31,14 +37,14 @@ public final class GraphCodeDirectory extends FilterDirectory {
     private final long fileBytesMin;
     private final @Nullable Watermarks watermarks;
 
-    public GraphCodeDirectory(FSDirectory in) {
+    public SidecarDirectory(FSDirectory in) {
         this(in, FILE_BYTES_MIN, null);
     }
 
     /**
      * @param watermarks null for the defaults of the disk
      */
-    GraphCodeDirectory(FSDirectory in, long fileBytesMin, @Nullable Watermarks watermarks) {
+    SidecarDirectory(FSDirectory in, long fileBytesMin, @Nullable Watermarks watermarks) {
         super(in);
         path = in.getDirectory();
         this.fileBytesMin = fileBytesMin;
@@ -47,23 +53,42 @@ public final class GraphCodeDirectory extends FilterDirectory {
 
     @Override
     public String[] listAll() throws IOException {
-        return Arrays.stream(in.listAll())
-                .filter(name -> !name.endsWith(SUFFIX))
-                .toArray(String[]::new);
+        return Arrays.stream(in.listAll()).filter(name -> !isSidecar(name)).toArray(String[]::new);
     }
 
     @Override
     public void deleteFile(String name) throws IOException {
         in.deleteFile(name);
-        if (name.endsWith(SEGMENT_INFO_SUFFIX)) deleteCodes(IndexFileNames.stripExtension(name));
+        if (!name.endsWith(SEGMENT_INFO_SUFFIX)) return;
+        String pattern = IndexFileNames.stripExtension(name) + ".*";
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path, pattern)) {
+            for (Path file : files) {
+                if (isSidecar(file.toString())) IOUtils.deleteFilesIgnoringExceptions(file);
+            }
+        } catch (IOException | DirectoryIteratorException unlisted) {
+            // A derived file must not fail the index. The next call of deleteOrphans finds it.
+        }
     }
 
-    /** Deletes the code files whose segment is gone, as after a crash. */
+    public Path path() {
+        return path;
+    }
+
+    public List<String> listIndexFiles() throws IOException {
+        return Arrays.stream(in.listAll()).filter(name -> name.endsWith(INDEX_SUFFIX)).toList();
+    }
+
+    private static boolean isSidecar(String name) {
+        return name.endsWith(SUFFIX) || name.endsWith(INDEX_SUFFIX);
+    }
+
+    /** Deletes the files whose segment is gone, as after a crash. */
     public void deleteOrphans() throws IOException {
         for (String name : in.listAll()) {
-            if (!name.endsWith(SUFFIX)) continue;
+            if (!isSidecar(name)) continue;
             String segment = IndexFileNames.stripExtension(name);
-            if (Files.notExists(path.resolve(segment + SEGMENT_INFO_SUFFIX))) deleteCodes(segment);
+            if (Files.notExists(path.resolve(segment + SEGMENT_INFO_SUFFIX)))
+                IOUtils.deleteFilesIgnoringExceptions(path.resolve(name));
         }
     }
 

@@ -1,0 +1,37 @@
+package io.lynse.engine.cache;
+
+import io.lynse.engine.memtable.SegmentView;
+
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.FilterDirectory;
+import org.apache.lucene.util.Accountable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index files of a collection's large segments. A layer of the collection's Lucene directory
+ * implements this, so that a segment leads to its files.
+ */
+public interface StoredIndexSource {
+
+    /** Returns the source, or null if this index of the segment belongs on the heap. */
+    static @Nullable StoredIndexSource of(SegmentView segment, SegmentIndexKey<?> key) {
+        if (!(segment.reader() instanceof SegmentReader reader)) return null;
+        for (Directory layer = reader.directory();
+                layer instanceof FilterDirectory filter;
+                layer = filter.getDelegate()) {
+            if (layer instanceof StoredIndexSource source)
+                return source.stores(reader, key) ? source : null;
+        }
+        return null;
+    }
+
+    boolean stores(LeafReader segment, SegmentIndexKey<?> key);
+
+    /** Returns the index if its file is ready. It is valid while the segment is open. */
+    <T extends Accountable> @Nullable T find(LeafReader segment, SegmentIndexKey<T> key);
+
+    /** Records that a query reads rows for lack of an index. Enough of them start its build. */
+    void recordScan(SegmentIndexKey<?> key, long rows);
+}
