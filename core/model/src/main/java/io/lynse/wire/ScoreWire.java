@@ -35,7 +35,9 @@ public final class ScoreWire {
 
     /** Returns the message without its fence. */
     public static ScoreRowsRequest.Builder request(CollectionId collection, ScoreRequest request) {
-        var options = new Query.Options(request.k(), request.withFields(), 0);
+        // An older coordinator sends a beam of 0, and expects an exact result.
+        int beam = request.exact() ? 0 : Math.min(request.beam(), Integer.MAX_VALUE - 1) + 1;
+        var options = new Query.Options(request.k(), request.withFields(), beam);
         var out =
                 ScoreRowsRequest.newBuilder()
                         .setOptions(Wire.options(collection, options.where(request.where())))
@@ -64,7 +66,9 @@ public final class ScoreWire {
                                 message.getPriorScoresList().stream().map(Wire::vector).toList())
                         : null,
                 options.k(),
-                options.withFields());
+                options.withFields(),
+                options.beam() == 0,
+                Math.max(0, options.beam() - 1));
     }
 
     private static ScorerSpec.Builder scorer(Scorer scorer) {

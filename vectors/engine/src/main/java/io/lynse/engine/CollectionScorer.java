@@ -3,6 +3,7 @@ package io.lynse.engine;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.score.CandidateSource;
 import io.lynse.engine.score.FormulaRowScorer;
 import io.lynse.engine.score.RowScorer;
 import io.lynse.engine.score.ScoreSearch;
@@ -47,6 +48,7 @@ record CollectionScorer(ViewRunner views, ScanKernels kernels) {
         var timer = new WorkTimer(deadline);
         try (RequestMemory scratch = memory.sibling();
                 Arena arena = Arena.ofConfined()) {
+            CandidateSource source = CandidateSource.SCAN;
             RowScorer scorer =
                     switch (request.scorer()) {
                         case Scorer.Shuffle shuffle -> RowScorer.of(shuffle);
@@ -59,7 +61,7 @@ record CollectionScorer(ViewRunner views, ScanKernels kernels) {
                             yield VectorScorers.of(vectors, field, kernels, timer, arena, scratch);
                         }
                     };
-            return ScoreSearch.run(rows, request, scorer, timer, memory);
+            return ScoreSearch.run(rows, request, scorer, source, timer, memory);
         }
     }
 

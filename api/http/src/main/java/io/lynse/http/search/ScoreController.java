@@ -71,7 +71,9 @@ final class ScoreController {
                         RequestValues.condition(body.textOrNull("where")),
                         candidates,
                         window.end(),
-                        body.flag("return_fields", false));
+                        body.flag("return_fields", false),
+                        body.flag("exact", true),
+                        body.nonNegativeInt("nprobe", 0));
         Hits hits =
                 ResponseLimit.check(
                         () -> backend.search().score(name, request, memory, reading, deadline));

@@ -324,7 +324,11 @@ final class Planner {
         // Without pairs, every point that has the vector scores 0.
         VectorSpace space = space(request);
         return new Scoring.ByVectors(
-                space, List.of(Scorers.zero(space)), new Objective.WeightedSum(List.of(0.0)));
+                space,
+                List.of(Scorers.zero(space)),
+                new Objective.WeightedSum(List.of(0.0)),
+                0,
+                request.getParams().getExact());
     }
 
     private static List<VectorInput> flatten(ContextInput context) {
@@ -371,7 +375,13 @@ final class Planner {
         List<VectorData> vectors = new ArrayList<>(inputs.size());
         for (VectorData vector : vectors(inputs, request, space))
             vectors.add(prepared.computeIfAbsent(vector, _ -> prepare(vector, space)));
-        return new Scoring.ByVectors(space, vectors, objective);
+        SearchParams params = request.getParams();
+        return new Scoring.ByVectors(
+                space,
+                vectors,
+                objective,
+                QueryLimits.saturate(params.getHnswEf()),
+                params.getExact());
     }
 
     private VectorSpace space(PrefetchQuery request) {

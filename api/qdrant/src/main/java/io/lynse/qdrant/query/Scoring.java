@@ -35,7 +35,12 @@ sealed interface Scoring {
     record Diverse(Nearest nearest, int candidates, float lambda) implements Scoring {}
 
     /** Compares each point with every vector: a recommendation, discovery, context or feedback. */
-    record ByVectors(VectorSpace space, List<VectorData> vectors, Objective objective)
+    record ByVectors(
+            VectorSpace space,
+            List<VectorData> vectors,
+            Objective objective,
+            int beam,
+            boolean exact)
             implements Scoring {}
 
     /**

@@ -174,6 +174,7 @@ final class StageRunner {
             boolean withFields) {
         Condition where = candidates == null ? stage.where() : null;
         var request = new ScoreRequest(scorer, where, candidates, limit, withFields);
+        request = approximateIfAllowed(request, stage.scoring());
         Hits found =
                 backend.search()
                         .score(
@@ -183,6 +184,17 @@ final class StageRunner {
                                 call.reading(),
                                 call.deadline());
         return toHits(found, withFields, score -> score);
+    }
+
+    private ScoreRequest approximateIfAllowed(ScoreRequest request, Scoring scoring) {
+        return switch (scoring) {
+            case Scoring.Nearest query when !query.exact() ->
+                    request.approximately(bounded(query.beam()));
+            case Scoring.ByVectors query when !query.exact() ->
+                    request.approximately(bounded(query.beam()));
+            case Scoring.Diverse query -> approximateIfAllowed(request, query.nearest());
+            default -> request;
+        };
     }
 
     private static List<Hit> toHits(Hits found, boolean withFields, DoubleUnaryOperator convert) {

@@ -53,11 +53,13 @@ public final class ScoreSearch {
      * Returns the best rows, and charges them to {@code memory}.
      *
      * @param matching the rows that match the request's filter
+     * @param source narrows the rows of each part, unless the request has its own candidates
      */
     public static Hits run(
             FilteredRows matching,
             ScoreRequest request,
             RowScorer scorer,
+            CandidateSource source,
             WorkTimer timer,
             RequestMemory memory)
             throws IOException {
@@ -69,7 +71,7 @@ public final class ScoreSearch {
         memory.countHeap(plan.resultBytes() + scratchBytes);
         var search = new ScoreSearch(matching, scorer, request.k(), timer);
         if (candidates == null) {
-            search.scoreAll();
+            search.scoreParts(source);
         } else {
             search.scoreCandidates(candidates.ids());
         }
@@ -78,11 +80,16 @@ public final class ScoreSearch {
         return hits;
     }
 
-    private void scoreAll() throws IOException {
+    private void scoreParts(CandidateSource source) throws IOException {
         for (int index = 0; index < parts.size(); index++) {
             ViewPart part = parts.get(index);
             FixedBitSet selected = matching.selected(index);
             if (part.size() == 0 || (selected != null && selected.scanIsEmpty())) continue;
+            int[] narrowed = source.candidates(part, selected);
+            if (narrowed != null) {
+                scoreRows(index, narrowed);
+                continue;
+            }
             DocIdSetIterator rows =
                     selected == null
                             ? DocIdSetIterator.all(part.size())
@@ -92,6 +99,17 @@ public final class ScoreSearch {
                 timer.spend(ROW_STEPS);
                 if (part.isLive(row)) offer(index, row, partScorer.score(row, -1));
             }
+        }
+    }
+
+    private void scoreRows(int index, int[] rows) throws IOException {
+        ViewPart part = parts.get(index);
+        FixedBitSet selected = matching.selected(index);
+        RowScorer.PartScorer partScorer = scorer.open(index, part);
+        for (int row : rows) {
+            timer.spend(ROW_STEPS);
+            if (part.isLive(row) && (selected == null || selected.get(row)))
+                offer(index, row, partScorer.score(row, -1));
         }
     }
 
