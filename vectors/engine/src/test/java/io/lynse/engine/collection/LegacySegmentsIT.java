@@ -54,7 +54,7 @@ class LegacySegmentsIT {
                         CollectionFiles.open(
                                 directory,
                                 ElementType.FLOAT32,
-                                builds,
+                                new IndexScheduler(builds),
                                 indexScheduler.mergeListener(() -> {}))) {
             assertThat(files.initialCommit().counts().rows()).isEqualTo(ROWS);
             try (DirectoryReader reader = files.read()) {
