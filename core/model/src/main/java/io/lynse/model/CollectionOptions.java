@@ -121,6 +121,7 @@ public final class CollectionOptions {
                     if (NAMES.contains(key) || key.equals(CollectionProperties.EXPIRY_HOLD)) return;
                     // The Qdrant-compatible API keeps its settings in these properties.
                     if (key.startsWith("qdrant.")) return;
+                    if (IndexProperties.isDeclaration(key)) return;
                     if (!LIFETIME_NAME.matcher(key).find() && !isDuration(value)) return;
                     throw new LynseException(
                             LynseError.invalid(

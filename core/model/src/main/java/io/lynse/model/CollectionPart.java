@@ -13,13 +13,29 @@ import java.util.regex.Pattern;
  * @param rows the stored rows, including those with a tombstone
  * @param unindexedRows the live rows that searches scan, because no index covers them
  * @param indexProblem what prevents the index from being built or extended, or null if nothing does
+ * @param lacksFieldIndexes whether a field, text or sparse index is not built or loaded yet
  */
 public record CollectionPart(
         long rows,
         long tombstones,
         IndexPhase indexPhase,
         long unindexedRows,
-        @Nullable String indexProblem) {
+        @Nullable String indexProblem,
+        boolean lacksFieldIndexes) {
+
+    /** The detail of a node's report that sets {@link #lacksFieldIndexes}. */
+    public static final String LACKS_FIELD_INDEXES = ", field indexes are incomplete";
+
+    /** Creates a part that has all its field indexes. */
+    public CollectionPart(
+            long rows,
+            long tombstones,
+            IndexPhase indexPhase,
+            long unindexedRows,
+            @Nullable String indexProblem) {
+        this(rows, tombstones, indexPhase, unindexedRows, indexProblem, false);
+    }
+
     /** How searches are served. A collection is in the first phase that any of its parts is in. */
     public enum IndexPhase {
         /** Searches are slower until the index is built, extended or loaded. */
@@ -52,7 +68,11 @@ public record CollectionPart(
         if (!state.matches()) return Optional.empty();
         IndexPhase phase = IndexPhase.valueOf(state.group(1).toUpperCase(Locale.ROOT));
         long unindexed = Math.min(rows - tombstones, parseUnindexedRows(indexState));
-        return Optional.of(new CollectionPart(rows, tombstones, phase, unindexed, state.group(2)));
+        boolean lacksFieldIndexes =
+                phase == IndexPhase.BUILDING && indexState.contains(LACKS_FIELD_INDEXES);
+        return Optional.of(
+                new CollectionPart(
+                        rows, tombstones, phase, unindexed, state.group(2), lacksFieldIndexes));
     }
 
     private static long parseUnindexedRows(String indexState) {
@@ -74,7 +94,12 @@ public record CollectionPart(
         if (indexedRows() == 0) return this;
         if (replica == null)
             return new CollectionPart(
-                    rows, tombstones, IndexPhase.BUILDING, unindexedRows, indexProblem);
+                    rows,
+                    tombstones,
+                    IndexPhase.BUILDING,
+                    unindexedRows,
+                    indexProblem,
+                    lacksFieldIndexes);
         return combine(
                 replica,
                 rows,
@@ -98,7 +123,8 @@ public record CollectionPart(
                 allTombstones,
                 indexPhase.compareTo(other.indexPhase) <= 0 ? indexPhase : other.indexPhase,
                 allUnindexedRows,
-                indexProblem != null ? indexProblem : other.indexProblem);
+                indexProblem != null ? indexProblem : other.indexProblem,
+                lacksFieldIndexes || other.lacksFieldIndexes);
     }
 
     public long indexedRows() {

@@ -45,7 +45,7 @@ public final class EngineInventory implements CollectionInventory {
 
     static CollectionPart part(Engine engine, CollectionId id) {
         CollectionStats stats = engine.stats(id, false);
-        return CollectionPart.of(stats.rows(), stats.tombstones(), engine.indexProgress(id).text())
+        return CollectionPart.of(stats.rows(), stats.tombstones(), engine.indexReport(id))
                 .orElseThrow();
     }
 }

@@ -64,7 +64,7 @@ final class ApplyResultWire {
      */
     static CollectionState collectionState(CollectionStats stats, Engine engine) {
         return Wire.state(stats).toBuilder()
-                .setIndexState(engine.indexProgress(stats.info().id()).text())
+                .setIndexState(engine.indexReport(stats.info().id()))
                 .build();
     }
 }

@@ -4,6 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineResources;
 import io.lynse.engine.EngineSettings;
 import io.lynse.model.HybridClock;
+import io.lynse.qdrant.collection.QdrantIndexDecoder;
 import io.lynse.shard.grpc.MemberClients;
 import io.lynse.shard.stream.StreamServices;
 import io.lynse.shard.upload.UploadResources;
@@ -40,7 +41,7 @@ public final class MemberResources implements AutoCloseable {
         this.settings = settings;
         this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         EngineSettings engine = settings.engine().apply(dataDir);
-        this.engines = new EngineResources(engine);
+        this.engines = new EngineResources(engine, new QdrantIndexDecoder());
         this.streams =
                 new StreamServices(
                         settings.streams(), settings.store(), engine, engines.diskBudget());

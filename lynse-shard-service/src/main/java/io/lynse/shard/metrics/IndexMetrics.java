@@ -152,7 +152,7 @@ public final class IndexMetrics implements MultiCollector {
                         .name("lynse_index_problem")
                         .help(
                                 "1 for the cause that limits an index; heap: the index build would"
-                                    + " exceed the heap limit, disk: a merge could not be written,"
+                                    + " exceed the heap limit, disk: a file could not be written,"
                                     + " memory: a graph is not loaded");
         all.forEach(
                 (labels, stats) -> {

@@ -10,12 +10,14 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.IndexStats;
+import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
@@ -97,7 +99,13 @@ public final class Engine implements AutoCloseable {
             @Nullable DatasetFormat secondFormat) {
         this.resources = resources;
         this.ownsResources = ownsResources;
-        var vectors = new VectorFormat(settings, storage.space(), resources, observer);
+        var vectors =
+                new VectorFormat(
+                        settings,
+                        storage.space(),
+                        resources,
+                        new IndexDeclarations(resources.indexDecoder),
+                        observer);
         replica =
                 LocalReplica.open(
                         storage,
@@ -642,6 +650,16 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
+     * Describes the {@linkplain #indexProgress progress} for {@link CollectionPart#of}.
+     *
+     * @throws LynseException NotFound or Unavailable
+     */
+    public String indexReport(CollectionId id) {
+        boolean isComplete = storedIndexes(id).isComplete();
+        return indexProgress(id).text(isComplete ? "" : CollectionPart.LACKS_FIELD_INDEXES);
+    }
+
+    /**
      * Returns whether searches are slower than usual, because the index is being built or loaded.
      *
      * @throws LynseException NotFound or Unavailable
@@ -679,7 +697,13 @@ public final class Engine implements AutoCloseable {
      */
     public IndexStats indexStats(CollectionId id) {
         VectorDataset dataset = dataset();
-        return dataset.codeIndexer.addTo(dataset.reads.indexStats(id), id);
+        IndexStats vectors = dataset.codeIndexer.addTo(dataset.reads.indexStats(id), id);
+        IndexState state = vectors.state();
+        IndexState.Problem problem = storedIndexes(id).addTo(state, state.rows()).problem();
+        return new IndexStats(
+                new IndexState(state.phase(), state.rows(), state.linked(), problem),
+                vectors.builds(),
+                vectors.unlinked());
     }
 
     /**

@@ -16,6 +16,7 @@ import io.lynse.engine.search.Searcher;
 import io.lynse.engine.warmup.ReadLoad;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
+import io.lynse.model.IndexDeclaration;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;
@@ -36,6 +37,7 @@ public final class EngineResources implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(EngineResources.class);
 
+    final IndexDeclaration.Decoder indexDecoder;
     final StorageResources storage;
     final FlushResources flushes;
     final ComputePool searchPool;
@@ -68,7 +70,12 @@ public final class EngineResources implements AutoCloseable {
      * settings.
      */
     public EngineResources(EngineSettings settings) {
-        this(settings, FlushObserver.NONE);
+        this(settings, IndexDeclaration.Decoder.NONE);
+    }
+
+    /** Creates resources whose engines also build the indexes that another API declares. */
+    public EngineResources(EngineSettings settings, IndexDeclaration.Decoder indexDecoder) {
+        this(settings, FlushObserver.NONE, settings.indexMemory().codeIndexBytes(), indexDecoder);
         log.atInfo()
                 .addKeyValue("kernels", kernels(settings).name().toLowerCase(Locale.ROOT))
                 .log("search kernels selected");
@@ -79,6 +86,15 @@ public final class EngineResources implements AutoCloseable {
     }
 
     EngineResources(EngineSettings settings, FlushObserver observer, long codeIndexBytesMax) {
+        this(settings, observer, codeIndexBytesMax, IndexDeclaration.Decoder.NONE);
+    }
+
+    private EngineResources(
+            EngineSettings settings,
+            FlushObserver observer,
+            long codeIndexBytesMax,
+            IndexDeclaration.Decoder indexDecoder) {
+        this.indexDecoder = indexDecoder;
         IndexMemory memory = settings.indexMemory();
         segmentIndexes = new SegmentIndexCache(memory.segmentIndexBytes());
         codeIndexes = new SegmentIndexCache(MemoryUse.CODE_INDEXES, codeIndexBytesMax);

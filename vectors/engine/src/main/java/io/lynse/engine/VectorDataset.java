@@ -13,6 +13,7 @@ import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.engine.indexfile.IndexFileResources;
 import io.lynse.engine.warmup.IdleCpuDetector;
 import io.lynse.engine.warmup.StartupWarmUp;
@@ -71,6 +72,7 @@ final class VectorDataset implements Dataset {
             EngineSettings settings,
             DiskSpace disk,
             EngineResources resources,
+            IndexDeclarations declarations,
             FlushObserver observer) {
         this.resources = resources;
         flushes = new FlushScheduler(settings.flushThresholds(), resources.flushes, observer);
@@ -91,6 +93,7 @@ final class VectorDataset implements Dataset {
                         directory.resolve(DirectoryLayout.COLLECTIONS),
                         flushes,
                         indexing,
+                        declarations,
                         settings.verifyOnOpenBytes());
         changes = new ChangeLists(resources.codeIndexChecks.newGroup());
         updates = new CollectionUpdates(collections, changes, catalog);

@@ -5,6 +5,7 @@ import io.lynse.engine.catalog.CatalogCodec;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.Lsn;
@@ -28,13 +29,16 @@ final class VectorFormat implements DatasetFormat {
     private final EngineSettings settings;
     private final DiskSpace disk;
     private final EngineResources resources;
+    private final IndexDeclarations declarations;
     private final FlushObserver observer;
 
     VectorFormat(
             EngineSettings settings,
             DiskSpace disk,
             EngineResources resources,
+            IndexDeclarations declarations,
             FlushObserver observer) {
+        this.declarations = declarations;
         this.settings = settings;
         this.disk = disk;
         this.resources = resources;
@@ -66,7 +70,13 @@ final class VectorFormat implements DatasetFormat {
             DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
         var dataset =
                 new VectorDataset(
-                        directory, (CatalogImage) catalog, settings, disk, resources, observer);
+                        directory,
+                        (CatalogImage) catalog,
+                        settings,
+                        disk,
+                        resources,
+                        declarations,
+                        observer);
         try {
             dataset.openCollections(flushed);
             return dataset;

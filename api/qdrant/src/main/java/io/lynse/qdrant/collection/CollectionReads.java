@@ -35,6 +35,9 @@ import java.util.TreeMap;
 
 /** Lists and describes collections. */
 public final class CollectionReads {
+    /** A scan of this many payloads is cheap enough for a client that polls the status. */
+    private static final long SCANNED_POINTS_MAX = 2_000;
+
     private final Backend backend;
     private final Schemas schemas;
 
@@ -80,19 +83,15 @@ public final class CollectionReads {
                         .setPointsCount(points)
                         .setIndexedVectorsCount(Math.min(points, progress.indexedRows()))
                         .setConfig(config(schema));
+        boolean counts = !progress.lacksFieldIndexes() || points <= SCANNED_POINTS_MAX;
         schema.payloadIndexes()
                 .forEach(
-                        (path, index) ->
-                                info.putPayloadSchema(
-                                        path,
-                                        index.toBuilder()
-                                                .setPoints(
-                                                        count(
-                                                                schema,
-                                                                PayloadIndexes.hasValue(
-                                                                        path, index.getDataType()),
-                                                                call))
-                                                .build()));
+                        (path, index) -> {
+                            Condition hasValue = PayloadIndexes.hasValue(path, index.getDataType());
+                            long indexed = counts ? count(schema, hasValue, call) : 0;
+                            info.putPayloadSchema(
+                                    path, index.toBuilder().setPoints(indexed).build());
+                        });
         return GetCollectionInfoResponse.newBuilder().setResult(info).build();
     }
 

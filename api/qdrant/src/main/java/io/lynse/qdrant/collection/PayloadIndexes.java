@@ -1,11 +1,15 @@
 package io.lynse.qdrant.collection;
 
 import io.lynse.backend.Backend;
+import io.lynse.error.LynseException;
 import io.lynse.http.route.RouteContext;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
 import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.net.ExponentialBackoff;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.filter.TextIndexes;
 import io.lynse.qdrant.model.Call;
@@ -21,14 +25,19 @@ import io.qdrant.client.grpc.Points.DeleteFieldIndexCollection;
 import io.qdrant.client.grpc.Points.FieldType;
 import io.qdrant.client.grpc.Points.PointsOperationResponse;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Records the payload indexes that clients declare. The engine indexes fields by itself, so a
- * declaration builds nothing. It gives the type for {@code order_by}, and the analysis of text.
+ * Records the payload indexes that clients declare. Each member builds them in the background; see
+ * {@link QdrantIndexDecoder}.
  */
 public final class PayloadIndexes {
+    private static final ExponentialBackoff POLLS =
+            new ExponentialBackoff(Duration.ofMillis(10), Duration.ofMillis(250));
+
     private final Backend backend;
     private final RouteContext context;
     private final Schemas schemas;
@@ -52,7 +61,26 @@ public final class PayloadIndexes {
                             call.deadline());
             context.audit("create_payload_index", schema.name());
         }
+        if (request.getWait()) awaitBuild(schema, call);
         return Completed.RESPONSE;
+    }
+
+    /** Waits for the field indexes. The declaration is stored, so no outcome here is an error. */
+    private void awaitBuild(Schema schema, Call call) {
+        // The response must arrive before the deadline.
+        Deadline wait = Deadline.after(Duration.ofNanos(call.deadline().remainingNanos() / 5 * 4));
+        try {
+            for (int polls = 1; !wait.passed(); polls++) {
+                CollectionPart progress = backend.reads().indexProgress(schema.name(), wait);
+                if (!progress.lacksFieldIndexes() || progress.indexProblem() != null) return;
+                TimeUnit.NANOSECONDS.sleep(
+                        wait.atMost(POLLS.afterFailures(polls)).remainingNanos());
+            }
+        } catch (LynseException unavailable) {
+            // The collection's status reports the build once its members respond.
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     public PointsOperationResponse delete(DeleteFieldIndexCollection request, Call call) {

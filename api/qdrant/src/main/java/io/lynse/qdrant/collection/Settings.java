@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.IndexProperties;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
@@ -37,8 +38,8 @@ record Settings(SortedMap<String, String> properties) {
     static final String CONFIG = "qdrant.config";
     static final String MAIN = "qdrant.main";
     static final String DENSE = "qdrant.dense.";
-    static final String SPARSE = "qdrant.sparse.";
-    static final String INDEX = "qdrant.index.";
+    static final String SPARSE = IndexProperties.QDRANT_SPARSE;
+    static final String INDEX = IndexProperties.QDRANT_INDEX;
 
     private static final Pattern PLAIN_FIELD = Pattern.compile("(?!default$|hex-)[A-Za-z0-9_-]+");
 
@@ -91,7 +92,7 @@ record Settings(SortedMap<String, String> properties) {
         return values;
     }
 
-    private static <T> T decode(Parser<T> parser, String key, String value) {
+    static <T> T decode(Parser<T> parser, String key, String value) {
         try {
             return parser.parseFrom(Base64.getDecoder().decode(value));
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {

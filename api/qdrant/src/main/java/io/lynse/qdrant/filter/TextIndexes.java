@@ -33,7 +33,7 @@ public final class TextIndexes {
     }
 
     /** Returns the analysis of a text index, or throws Qdrant's error for an invalid setting. */
-    static Analysis analysis(TextIndexParams index) {
+    public static Analysis analysis(TextIndexParams index) {
         var stopWords = new HashSet<>(index.getStopwords().getCustomList());
         if (stopWords.stream().anyMatch(word -> word.length() > STOP_WORD_CHARS_MAX))
             throw invalid("a stop word can have at most " + STOP_WORD_CHARS_MAX + " characters");

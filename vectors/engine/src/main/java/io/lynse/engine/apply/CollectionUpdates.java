@@ -207,9 +207,10 @@ public final class CollectionUpdates {
                         createCollection(lsn, create, fields, properties);
                 case VectorOperation.ChangeProperties(var id, var change) -> {
                     CollectionRecord record = record(id);
-                    catalog =
-                            catalog.with(
-                                    record.withProperties(change.applyTo(record.properties())));
+                    CollectionRecord changed =
+                            record.withProperties(change.applyTo(record.properties()));
+                    collections.declareIndexes(changed);
+                    catalog = catalog.with(changed);
                     yield new CollectionChanged(record.info());
                 }
                 case VectorOperation.DropCollection(var id) -> dropCollection(lsn, id);

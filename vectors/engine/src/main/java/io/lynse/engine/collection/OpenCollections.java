@@ -6,6 +6,7 @@ import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.Shortage;
@@ -55,6 +56,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     private final Path root;
     private final FlushScheduler flushScheduler;
     private final IndexScheduler indexScheduler;
+    private final IndexDeclarations declarations;
     private final long verifyOnOpenBytes;
     private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
     private final Map<CollectionId, FailedCollection> failed = new ConcurrentHashMap<>();
@@ -67,7 +69,9 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             Path root,
             FlushScheduler flushScheduler,
             IndexScheduler indexScheduler,
+            IndexDeclarations declarations,
             long verifyOnOpenBytes) {
+        this.declarations = declarations;
         this.root = root;
         this.verifyOnOpenBytes = verifyOnOpenBytes;
         this.flushScheduler = flushScheduler;
@@ -85,8 +89,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public void open(CollectionRecord record, Lsn flushedLsn) {
         CollectionId id = record.info().id();
         try {
-            open.put(
-                    id,
+            add(
+                    record,
                     Collection.open(
                             directory(id),
                             id,
@@ -101,6 +105,20 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         } catch (CollectionUnavailableException cause) {
             markUnavailable(id, flushedLsn, cause);
         }
+    }
+
+    /**
+     * Declares the indexes first, so that the collection is never reported as ready without them.
+     */
+    private synchronized void add(CollectionRecord record, Collection collection) {
+        collection.storedIndexes().declare(declarations.keys(record));
+        open.put(record.info().id(), collection);
+    }
+
+    /** Applies a change of the collection's index declarations. */
+    public synchronized void declareIndexes(CollectionRecord record) {
+        Collection found = open.get(record.info().id());
+        if (found != null) found.storedIndexes().declare(declarations.keys(record));
     }
 
     @Override

@@ -8,9 +8,11 @@ import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
+import io.lynse.model.IndexDeclaration;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +33,11 @@ class OpenCollectionsTest {
                 new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE)) {
             var collections =
                     new OpenCollections(
-                            directory, flushes, new IndexScheduler(GraphBuilds.ofThisProcess()), 0);
+                            directory,
+                            flushes,
+                            new IndexScheduler(GraphBuilds.ofThisProcess()),
+                            new IndexDeclarations(IndexDeclaration.Decoder.NONE),
+                            0);
             assertThatThrownBy(() -> collections.get(new CollectionId(1)))
                     .isInstanceOfSatisfying(
                             LynseException.class,

@@ -87,6 +87,11 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
 
     /** Returns a human-readable summary, which {@link io.lynse.model.CollectionPart} parses. */
     public String text() {
+        return text("");
+    }
+
+    /** Returns the summary with further details, which precede any problem. */
+    public String text(String details) {
         String summary =
                 switch (phase) {
                     case NONE, FAILED -> "exact";
@@ -94,6 +99,6 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
                             "building, scanning " + unlinked() + " rows until the index is ready";
                     case READY -> "ready, " + linked + " of " + rows + " rows in the index";
                 };
-        return problem == null ? summary : summary + ": " + problem.text;
+        return summary + details + (problem == null ? "" : ": " + problem.text);
     }
 }
