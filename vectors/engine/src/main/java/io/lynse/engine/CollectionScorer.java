@@ -1,22 +1,30 @@
 package io.lynse.engine;
 
+import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.score.CandidateSource;
 import io.lynse.engine.score.FormulaRowScorer;
+import io.lynse.engine.score.ProbeSearch;
 import io.lynse.engine.score.RowScorer;
 import io.lynse.engine.score.ScoreSearch;
 import io.lynse.engine.score.VectorScorers;
+import io.lynse.engine.search.ApproximateIndex;
+import io.lynse.engine.sparse.SparseCandidates;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
+import io.lynse.model.Query;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.formula.Formula;
+import io.lynse.model.index.Metric;
+import io.lynse.model.score.Candidates;
 import io.lynse.model.score.FormulaScorer;
+import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;
@@ -25,17 +33,61 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.util.Objects;
 
 /** Implements {@link Engine#score}: checks a scorer against its collection, and runs it. */
-record CollectionScorer(ViewRunner views, ScanKernels kernels) {
+record CollectionScorer(ViewRunner views, OpenCollections collections, EngineResources resources) {
 
     Hits score(CollectionId id, ScoreRequest request, RequestMemory memory, Deadline deadline) {
-        return views.readMatching(
+        return views.withView(
                 id,
-                request.where(),
-                memory,
-                deadline,
-                rows -> score(id, rows, request, memory, deadline));
+                (_, view) -> {
+                    FilteredRows rows = views.scope(view, request.where(), memory, deadline);
+                    ProbeSearch.Scoring scoring =
+                            (each, charged) ->
+                                    views.runOnPool(
+                                            view,
+                                            charged,
+                                            deadline,
+                                            () -> score(id, rows, each, charged, deadline));
+                    if (request.allowsApproximation()
+                            && request.scorer() instanceof VectorScorer vectors) {
+                        VectorField field = definition(id, vectors.definedField());
+                        vectors.requireFits(field, view.dimension());
+                        var search =
+                                new ProbeSearch(
+                                        request,
+                                        (query, charged) ->
+                                                nearest(id, rows, field, query, charged, deadline),
+                                        scoring);
+                        Hits hits = search.run(Math.min(rows.size(), view.counts().live()), memory);
+                        if (hits != null) return hits;
+                    }
+                    return scoring.score(request, memory);
+                });
+    }
+
+    private Hits nearest(
+            CollectionId id,
+            FilteredRows rows,
+            @Nullable VectorField field,
+            Query query,
+            RequestMemory memory,
+            Deadline deadline) {
+        if (field != null)
+            return resources.namedVectors.search(rows, field, query, memory, deadline);
+        collections.get(id).awaitGraphs(deadline);
+        CollectionRecord record = views.record(id);
+        Query.Options options = query.options();
+        Metric metric = Objects.requireNonNull(options.metric());
+        ApproximateIndex index =
+                resources.approximateIndexes.select(
+                        record.info().indexMode(), record.indexParameters(), metric, options);
+        float[][] one = {query.vector()};
+        return resources
+                .searcher
+                .search(rows, metric, index, one, options, memory, deadline)
+                .getFirst();
     }
 
     private Hits score(
@@ -58,11 +110,34 @@ record CollectionScorer(ViewRunner views, ScanKernels kernels) {
                         case VectorScorer vectors -> {
                             VectorField field = definition(id, vectors.definedField());
                             vectors.requireFits(field, rows.view().dimension());
-                            yield VectorScorers.of(vectors, field, kernels, timer, arena, scratch);
+                            yield VectorScorers.of(
+                                    vectors, field, resources.kernels, timer, arena, scratch);
                         }
                     };
+            scorer = counted(scorer);
+            if (request.candidates() == null
+                    && request.scorer() instanceof VectorScorer vectors
+                    && vectors.vectors().getFirst() instanceof QueryVector.Sparse) {
+                var sparse =
+                        new SparseCandidates(
+                                resources.segmentIndexes, vectors, request.k(), scratch, deadline);
+                var withoutFields =
+                        new ScoreRequest(vectors, request.where(), null, request.k(), false);
+                Hits best = ScoreSearch.run(rows, withoutFields, scorer, sparse, timer, scratch);
+                if (sparse.isComplete(best)) request = request.among(Candidates.of(best.ids()));
+            }
             return ScoreSearch.run(rows, request, scorer, source, timer, memory);
         }
+    }
+
+    private RowScorer counted(RowScorer scorer) {
+        return (index, part) -> {
+            RowScorer.PartScorer opened = scorer.open(index, part);
+            return (row, candidate) -> {
+                resources.scoredRows.increment();
+                return opened.score(row, candidate);
+            };
+        };
     }
 
     private @Nullable VectorField definition(CollectionId id, @Nullable String name) {

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The thread pools and memory budgets that all engines of a process share. An engine owns only its
@@ -42,6 +43,10 @@ public final class EngineResources implements AutoCloseable {
     final FlushResources flushes;
     final ComputePool searchPool;
     final QuantizedVectorCache quantizedVectors;
+
+    /** Counts the rows that scoring requests have read and scored. */
+    final LongAdder scoredRows = new LongAdder();
+
     final ScanKernels kernels;
     final Searcher searcher;
     final ApproximateIndexes approximateIndexes;

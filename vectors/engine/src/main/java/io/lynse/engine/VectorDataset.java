@@ -99,7 +99,7 @@ final class VectorDataset implements Dataset {
         updates = new CollectionUpdates(collections, changes, catalog);
         views = new ViewRunner(updates::catalog, collections, resources);
         reads = new CollectionReader(views, collections, resources);
-        scores = new CollectionScorer(views, resources.kernels);
+        scores = new CollectionScorer(views, collections, resources);
         writeFilters = new WriteFilterGuard(views);
         codeIndexer =
                 new CodeIndexer(

@@ -22,7 +22,9 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** The native route of scorers, and Qdrant's discover routes. The JSON has single quotes. */
 @ExtendWith(SharedServers.class)
@@ -100,6 +102,52 @@ class ScoreRoutesIT {
         }
     }
 
+    /** All rows tie. A scan returns the first id, and a search finds only the longest vectors. */
+    @ParameterizedTest
+    @EnumSource(Layout.class)
+    void theNativeRouteIsExactUnlessTheRequestOptsOut(Layout layout, SharedLayouts layouts)
+            throws IOException {
+        Api api = layouts.server(layout).api();
+        api.call("/create_database", Map.of("database_name", "scored"));
+        try {
+            write(api, "/required_collection", "'dim':2");
+            write(api, "/add", rowsOnALine());
+            String context = "'strategy':'context','positive':[[1,0]],'negative':[[0,1]],'k':1";
+            String recommend = "'strategy':'best_score','positive':[[1,0],[0,1]],'k':3";
+
+            assertThat(score(api, context).params().at("/items/ids/0").asInt()).isOne();
+            assertThat(score(api, context + ",'exact':false").params().at("/items/ids/0").asInt())
+                    .isGreaterThan(8_000);
+            assertThat(
+                            score(api, recommend + ",'exact':false,'nprobe':100")
+                                    .params()
+                                    .at("/items/ids"))
+                    .hasToString("[9000,8999,8998]");
+        } finally {
+            api.call("/drop_database", Map.of("database_name", "scored"));
+        }
+    }
+
+    @Test
+    void aQdrantQueryIsApproximateUnlessItAsksForAnExactResult(SharedLayouts layouts)
+            throws IOException {
+        Api qdrant = Api.at(layouts.equalNode().qdrantRestPort()).withTimeout(Server.TIMEOUT);
+        String path = "/collections/probed";
+        send(qdrant, "PUT", path, "{'vectors':{'size':2,'distance':'Dot'}}").orFail("create");
+        send(qdrant, "PUT", path + "/points?wait=true", "{'batch':{" + rowsOnALine() + "}}")
+                .orFail("upsert");
+        String query = "{'query':{'context':[{'positive':[1,0],'negative':[0,1]}]},'limit':1";
+
+        JsonNode approximate = send(qdrant, "POST", path + "/points/query", query + "}").json();
+        JsonNode exact =
+                send(qdrant, "POST", path + "/points/query", query + ",'params':{'exact':true}}")
+                        .json();
+
+        assertThat(approximate.at("/result/points/0/id").asInt()).isGreaterThan(8_000);
+        assertThat(exact.at("/result/points/0/id").asInt()).isOne();
+        send(qdrant, "DELETE", path, "").orFail("delete");
+    }
+
     @Test
     void theDiscoverRoutesMixIdsAndVectorsInOrderAndExcludeTheIds(SharedLayouts layouts)
             throws IOException {
@@ -153,6 +201,14 @@ class ScoreRoutesIT {
                                     missing.build().toByteArray()))
                     .isEqualTo(Status.Code.NOT_FOUND);
         }
+    }
+
+    private static String rowsOnALine() {
+        List<Integer> ids = IntStream.rangeClosed(1, 9_000).boxed().toList();
+        return "'ids':"
+                + ids
+                + ",'vectors':"
+                + ids.stream().map(id -> List.of(id / 1e4, 0.0)).toList();
     }
 
     private static void write(Api api, String path, String body) throws IOException {
