@@ -57,9 +57,9 @@ class IndexedScoringIT {
                     new Kind(new Objective.BestScore(2), 2, 22),
                     new Kind(new Objective.BestScore(2), 4, 32),
                     new Kind(new Objective.BestScore(0), 1, 138),
-                    new Kind(Objective.WeightedSum.ofExamples(3, 0), 3, 64),
+                    new Kind(Objective.WeightedSum.ofExamples(3, 0), 3, 128),
                     new Kind(Objective.WeightedSum.ofExamples(2, 1), 3, 128),
-                    new Kind(Objective.WeightedSum.ofExamples(1, 1), 2, 128),
+                    new Kind(Objective.WeightedSum.ofExamples(1, 1), 2, 512),
                     new Kind(
                             Objective.WeightedSum.ofFeedback(new float[] {1, 0.5f}, 1, 1, 1),
                             3,
@@ -68,6 +68,9 @@ class IndexedScoringIT {
                     new Kind(new Objective.Discover(), 3, 330),
                     new Kind(new Objective.Discover(), 7, 1_400),
                     new Kind(new Objective.Context(), 6, 138));
+
+    private static final List<Objective> MOSTLY_NEGATIVE =
+            List.of(new Objective.BestScore(0), Objective.WeightedSum.ofExamples(1, 2));
 
     @TempDir Path directory;
     private EngineResources resources;
@@ -209,8 +212,7 @@ class IndexedScoringIT {
                     scored[QUERIES - 1]);
             assertThat(recall).as("%s", kind).isGreaterThanOrEqualTo(0.95);
             // No nearest-neighbor search finds the farthest rows.
-            if (mode.metric() == Metric.L2 && kind.objective.equals(new Objective.BestScore(0)))
-                continue;
+            if (mode.metric() == Metric.L2 && MOSTLY_NEGATIVE.contains(kind.objective)) continue;
             assertThat(scored[QUERIES / 2]).as("%s", kind).isLessThanOrEqualTo(kind.rowsMax);
         }
     }

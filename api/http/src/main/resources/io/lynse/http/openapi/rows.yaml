@@ -146,10 +146,12 @@ Search:
       params: *ranked
     POST /score_search:
       summary: Rank rows by examples, by MaxSim or by a formula
-      description: Scores every row that matches the filter, or only the given ids. The strategy determines which of query, positive, negative and examples apply.
+      description: Ranks the rows that match the filter, or only the given ids. The strategy determines which of query, positive, negative and examples apply.
       body:
         <<: *topK
         strategy: {type: string, enum: [nearest, best_score, sum_scores, discover, context, feedback, formula], default: nearest}
+        exact: {type: boolean, default: true, description: "If false, an index may select the rows to score."}
+        nprobe: {type: integer, minimum: 0, default: 0, description: The minimum number of index candidates or lists if exact is false.}
         query~: &anyVector {anyOf: [Vector, SparseVector, [Vector]], description: "A dense vector, a sparse vector, or a multivector as a list of dense vectors.", example: [1, 0]}
         positive~: [*anyVector]
         negative~: [*anyVector]

@@ -31,10 +31,10 @@ record ProbePlan(
         boolean pointsAway) {
 
     /** A sum of examples lies between clusters, where a graph search needs a wider beam. */
-    private static final int SUM_DEPTH = 64;
+    private static final int SUM_DEPTH = 128;
 
-    /** The same for a probe that negative examples move away from all rows. */
-    private static final int OUTLIER_DEPTH = 128;
+    /** The same for a sum whose weights mostly cancel, which is far from all rows. */
+    private static final int DIFFERENCE_DEPTH = 512;
 
     /** Each pair rejects about half of the target's neighbors. */
     private static final int DISCOVER_DEPTH = 64;
@@ -106,7 +106,7 @@ record ProbePlan(
                 ofProbe(
                         opposite,
                         metric,
-                        OUTLIER_DEPTH,
+                        SUM_DEPTH,
                         similarity -> score(scorer, _ -> -scale * similarity)));
     }
 
@@ -117,8 +117,9 @@ record ProbePlan(
      */
     private static @Nullable ProbePlan ofSum(
             List<float[]> vectors, Metric metric, List<Double> weights) {
-        int depth = weights.stream().anyMatch(weight -> weight < 0) ? OUTLIER_DEPTH : SUM_DEPTH;
         double total = weights.stream().mapToDouble(Double::doubleValue).sum();
+        double magnitude = weights.stream().mapToDouble(Math::abs).sum();
+        int depth = total >= 0 && total < magnitude / 4 ? DIFFERENCE_DEPTH : SUM_DEPTH;
         if (isLinear(metric)) {
             ProbePlan plan = ofProbe(sum(vectors, metric, weights::get), metric, depth, SAME_ORDER);
             return total < 0 ? pointingAway(plan) : plan;
@@ -126,7 +127,7 @@ record ProbePlan(
         if (metric != Metric.L2) return null;
         if (total == 0)
             return ofProbe(sum(vectors, metric, weights::get), Metric.IP, depth, SAME_ORDER);
-        if (total < TOTAL_WEIGHT_MIN * weights.stream().mapToDouble(Math::abs).sum()) return null;
+        if (total < TOTAL_WEIGHT_MIN * magnitude) return null;
         return ofProbe(
                 sum(vectors, metric, i -> weights.get(i) / total), metric, depth, SAME_ORDER);
     }
@@ -141,7 +142,7 @@ record ProbePlan(
         return ofProbe(
                 sum(vectors, metric, i -> i % 2 == 0 ? positive : -share),
                 metric,
-                OUTLIER_DEPTH,
+                SUM_DEPTH,
                 _ -> 0);
     }
 
