@@ -43,11 +43,12 @@ final class GroupRunner {
 
     /** Returns the hits by key, with the best group first. */
     Map<Object, List<Hit>> run(Stage query) {
+        // The first round skips hits without a key, and the filters of later rounds imply a value.
+        if (query.prefetches().isEmpty() && !(query.scoring() instanceof Scoring.Diverse))
+            return byNarrowing(query);
         Stage stage = query.and(FilterTranslator.translate(grouping.hasValue(), schema));
         call.memory().countHeap(Conditions.heapBytes(stage.where()));
-        return stage.prefetches().isEmpty() && !(stage.scoring() instanceof Scoring.Diverse)
-                ? byNarrowing(stage)
-                : byWidening(stage);
+        return byWidening(stage);
     }
 
     /** Gives the groups of the whole ranking: first finds their keys, and then fills them. */

@@ -16,19 +16,28 @@ import java.util.List;
 /**
  * Identifies a {@link FieldIndex} of the {@linkplain ElementPath#elements elements} at a path. A
  * row with several elements is indexed as an array of them.
- *
- * @param timestamps whether to index the {@linkplain Timestamp#indexValue times} that the strings
- *     represent, instead of the elements
  */
-public record ElementIndexKey(ElementPath path, boolean timestamps)
+public record ElementIndexKey(ElementPath path, Content content)
         implements PostingsKey<FieldIndex> {
 
     public static final String KIND = "elements";
 
+    /** What the index stores for a path. */
+    public enum Content {
+        /** The elements themselves. */
+        ELEMENTS,
+        /** The {@linkplain Timestamp#indexValue times} that the strings represent. */
+        TIMES,
+        /** The {@linkplain GeoCell codes} of the geographic points. */
+        POINTS,
+        /** The {@link ValueShapes} of the values. */
+        SHAPES
+    }
+
     /** Returns the key with the parameters of a {@link #definition}. */
     public static ElementIndexKey parse(List<String> parameters) {
         return new ElementIndexKey(
-                ElementPath.ofText(parameters.get(0)), Boolean.parseBoolean(parameters.get(1)));
+                ElementPath.ofText(parameters.get(0)), Content.valueOf(parameters.get(1)));
     }
 
     @Override
@@ -38,7 +47,7 @@ public record ElementIndexKey(ElementPath path, boolean timestamps)
 
     @Override
     public List<String> definition() {
-        return List.of(KIND, path.text(), String.valueOf(timestamps));
+        return List.of(KIND, path.text(), content.name());
     }
 
     @Override
@@ -51,9 +60,15 @@ public record ElementIndexKey(ElementPath path, boolean timestamps)
         var picker = new FieldPicker(List.of(path.root()));
         var buffer = new BytesRefBuilder();
         return (row, builder) -> {
-            List<@Nullable Object> elements =
-                    path.elements(picker.pick(rows.fields(row), 0)[0], _ -> {});
-            FieldIndex.addTerms(asValue(timestamps ? times(elements) : elements), buffer, builder);
+            Object first = picker.pick(rows.fields(row), 0, ElementPath.MISSING)[0];
+            List<@Nullable Object> indexed =
+                    switch (content) {
+                        case ELEMENTS -> path.elements(first, _ -> {});
+                        case TIMES -> times(path.elements(first, _ -> {}));
+                        case POINTS -> GeoCell.codes(path.elements(first, _ -> {}));
+                        case SHAPES -> ValueShapes.codes(path.values(first, _ -> {}));
+                    };
+            FieldIndex.addTerms(asValue(indexed), buffer, builder);
         };
     }
 

@@ -61,6 +61,30 @@ public record ElementPath(String root, List<Segment> steps) {
         return new ElementPath(root, longer);
     }
 
+    /** Returns this path without its final {@code []}, or null if it has none. */
+    public @Nullable ElementPath enclosingArray() {
+        if (steps.isEmpty() || !(steps.getLast() instanceof Every)) return null;
+        return new ElementPath(root, steps.subList(0, steps.size() - 1));
+    }
+
+    /** Returns this path followed by another. */
+    public ElementPath resolve(ElementPath inner) {
+        var longer = new ArrayList<>(steps);
+        longer.add(new Key(inner.root));
+        longer.addAll(inner.steps);
+        return new ElementPath(root, longer);
+    }
+
+    /** Returns the field path with the same keys, or null if this path descends into an array. */
+    public @Nullable FieldPath toFieldPath() {
+        var keys = new ArrayList<>(List.of(root));
+        for (Segment step : steps) {
+            if (!(step instanceof Key(String name))) return null;
+            keys.add(name);
+        }
+        return new FieldPath(keys);
+    }
+
     /** Returns the number of key characters plus the number of steps. */
     public int length() {
         int length = root.length();

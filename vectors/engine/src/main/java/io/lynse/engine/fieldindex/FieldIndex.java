@@ -25,7 +25,11 @@ public final class FieldIndex implements Accountable {
     /** Marks the rows with a value such as 5.0. It sorts after the terms of all types. */
     private static final BytesRef WHOLE_DOUBLE = new BytesRef(new byte[] {(byte) 0xFF});
 
+    /** Marks the rows of {@link #dottedNames}. It also sorts after the terms of all types. */
+    static final BytesRef DOTTED_NAME = new BytesRef(new byte[] {(byte) 0xFE});
+
     private final InvertedIndex postings;
+    private final TermRanges dottedNames;
     private final Map<TermType, Integer> starts = new EnumMap<>(TermType.class);
     private final Map<TermType, Integer> ends = new EnumMap<>(TermType.class);
     private final boolean hasWholeDoubles;
@@ -40,6 +44,7 @@ public final class FieldIndex implements Accountable {
             ends.put(type, postings.search(term(type, null), 1, /* skipEqual= */ true));
         }
         hasWholeDoubles = postings.find(WHOLE_DOUBLE) != TermDictionary.ABSENT;
+        dottedNames = find(DOTTED_NAME);
         firstElementTerm = start(TermType.BOOLEAN_ELEMENT);
     }
 
@@ -80,20 +85,59 @@ public final class FieldIndex implements Accountable {
 
     /** Returns the term of a value, if the index has it. */
     public TermRanges equalTo(TermType type, Object value) {
-        int term = postings.find(term(type, value));
+        return find(term(type, value));
+    }
+
+    private TermRanges find(BytesRef bytes) {
+        int term = postings.find(bytes);
         return term == TermDictionary.ABSENT ? TermRanges.NONE : TermRanges.of(term, term + 1);
     }
 
-    /** Returns the terms of a type that sort before a value's term. */
+    /** Returns the terms of a type whose values are all less than a value. */
     public TermRanges below(TermType type, Object value) {
-        return TermRanges.of(
-                start(type), postings.search(term(type, value), Integer.MAX_VALUE, false));
+        return TermRanges.of(start(type), search(type, value, /* skipEqual= */ false));
     }
 
-    /** Returns the terms of a type that sort after a value's term. */
+    /** Returns the terms of a type whose values are all greater than a value. */
     public TermRanges above(TermType type, Object value) {
+        return TermRanges.of(search(type, value, /* skipEqual= */ true), end(type));
+    }
+
+    /** Returns the terms of a type that are neither {@link #below} nor {@link #above} a value. */
+    public TermRanges tiedWith(TermType type, Object value) {
         return TermRanges.of(
-                postings.search(term(type, value), Integer.MAX_VALUE, true), end(type));
+                search(type, value, /* skipEqual= */ false),
+                search(type, value, /* skipEqual= */ true));
+    }
+
+    /** Returns the terms of the numbers and numeric elements from {@code from} up to {@code to}. */
+    public TermRanges numbers(long from, long to) {
+        return numbers(TermType.NUMBER, from, to).or(numbers(TermType.NUMBER_ELEMENT, from, to));
+    }
+
+    private TermRanges numbers(TermType type, long from, long to) {
+        if (start(type) == end(type)) return TermRanges.NONE;
+        return TermRanges.of(
+                search(type, from, /* skipEqual= */ false),
+                search(type, to, /* skipEqual= */ false));
+    }
+
+    /** Returns the terms of the strings with a prefix. An ambiguous prefix gives a superset. */
+    public TermRanges startingWith(TermType type, String prefix) {
+        BytesRef term = orderedBytes(type, prefix);
+        return TermRanges.of(
+                postings.search(term, term.length, /* skipEqual= */ false),
+                postings.search(term, term.length, /* skipEqual= */ true));
+    }
+
+    /** Returns the terms of whole values, of which each row has exactly one. */
+    public TermRanges wholeValues() {
+        return TermRanges.of(0, firstElementTerm);
+    }
+
+    /** Returns the term of the rows whose value is from a top-level field with a dotted name. */
+    public TermRanges dottedNames() {
+        return dottedNames;
     }
 
     /** Returns the number of rows with these terms. An array counts once per matching element. */
@@ -110,8 +154,7 @@ public final class FieldIndex implements Accountable {
         var result = new FixedBitSet(rowCount);
         // Every row has exactly one term of a value, so the smaller side gives the result.
         boolean inverted = count(selected) > rowCount / 2 && selected.from(0) < firstElementTerm;
-        TermRanges listed =
-                inverted ? TermRanges.of(0, firstElementTerm).andNot(selected) : selected;
+        TermRanges listed = inverted ? wholeValues().andNot(selected) : selected;
         for (int range = 0; range < listed.rangeCount(); range++)
             postings.addRows(listed.from(range), listed.to(range), result);
         if (inverted) result.flip(0, rowCount);
@@ -121,6 +164,16 @@ public final class FieldIndex implements Accountable {
     @Override
     public long ramBytesUsed() {
         return postings.ramBytesUsed();
+    }
+
+    private int search(TermType type, Object value, boolean skipEqual) {
+        return postings.search(orderedBytes(type, value), TermType.ORDERED_BYTES_MAX, skipEqual);
+    }
+
+    private static BytesRef orderedBytes(TermType type, Object value) {
+        BytesRef term = term(type, value);
+        return new BytesRef(
+                term.bytes, term.offset, Math.min(term.length, TermType.ORDERED_BYTES_MAX));
     }
 
     private int start(TermType type) {

@@ -35,7 +35,9 @@ public record FieldIndexKey(FieldPath path) implements PostingsKey<FieldIndex> {
     public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         var reader = new PathReader(List.of(path));
         var buffer = new BytesRefBuilder();
-        return (row, builder) ->
-                FieldIndex.addTerms(reader.read(rows.fields(row), 0)[0], buffer, builder);
+        return (row, builder) -> {
+            FieldIndex.addTerms(reader.read(rows.fields(row), 0)[0], buffer, builder);
+            if (reader.usedDottedName()) builder.add(FieldIndex.DOTTED_NAME);
+        };
     }
 }

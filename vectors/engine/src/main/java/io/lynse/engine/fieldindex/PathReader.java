@@ -20,6 +20,7 @@ public final class PathReader {
     private final int[] dottedNames;
     private final int[] firstKeys;
     private final @Nullable Object[] values;
+    private boolean usedDottedName;
 
     public PathReader(List<FieldPath> paths) {
         this.paths = List.copyOf(paths);
@@ -44,11 +45,18 @@ public final class PathReader {
      */
     public @Nullable Object[] read(byte[] encoded, int from) {
         @Nullable Object[] picked = picker.pick(encoded, from);
+        usedDottedName = false;
         for (int i = 0; i < values.length; i++) {
             Object topLevel = picked[dottedNames[i]];
+            usedDottedName |= topLevel != null && dottedNames[i] != firstKeys[i];
             values[i] = topLevel != null ? topLevel : descend(picked[firstKeys[i]], paths.get(i));
         }
         return values;
+    }
+
+    /** Returns whether a top-level field took precedence over a nested key in the last row. */
+    boolean usedDottedName() {
+        return usedDottedName;
     }
 
     private static @Nullable Object descend(@Nullable Object first, FieldPath path) {

@@ -1,7 +1,9 @@
 package io.lynse.engine.fieldindex;
 
+import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
 import org.apache.lucene.util.NumericUtils;
+import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
@@ -11,8 +13,9 @@ import java.util.List;
  * The type of an index term. A term is one byte for its type, followed by bytes that sort like the
  * value: a number as a double, and a string as a prefix of its UTF-8 bytes.
  *
- * <p>Different values can share a term, but the order of different terms is always the order of
- * their values. Only the rows of a term that {@linkplain #isAmbiguous is ambiguous} need a recheck.
+ * <p>A truncated string is followed by a hash of the whole string, so that a test for equality can
+ * separate strings with a common prefix. Different values can still share a term. Only the rows of
+ * a term that {@linkplain #isAmbiguous is ambiguous} need a recheck.
  */
 public enum TermType {
     // Every row has exactly one term of these six types.
@@ -27,7 +30,10 @@ public enum TermType {
     NUMBER_ELEMENT,
     STRING_ELEMENT;
 
-    static final int STRING_BYTES_MAX = 64;
+    static final int STRING_BYTES_MAX = 256;
+
+    /** The length of a term without its hash. Only these bytes sort like the value. */
+    static final int ORDERED_BYTES_MAX = 1 + STRING_BYTES_MAX;
 
     /** From this magnitude on, several integers round to the same double. */
     private static final double AMBIGUOUS_MIN = 0x1p53;
@@ -80,9 +86,16 @@ public enum TermType {
             case String text -> {
                 byte[] bytes = utf8Prefix(text);
                 term.append(bytes, 0, Math.min(bytes.length, STRING_BYTES_MAX));
+                if (bytes.length >= STRING_BYTES_MAX) appendHash(text, term);
             }
             case null, default -> {}
         }
+    }
+
+    private static void appendHash(String text, BytesRefBuilder term) {
+        int hash = StringHelper.murmurhash3_x86_32(new BytesRef(text), /* seed= */ 0);
+        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE)
+            term.append((byte) (hash >>> shift));
     }
 
     /** Encodes enough characters for a term. A split surrogate pair lies beyond the term's end. */

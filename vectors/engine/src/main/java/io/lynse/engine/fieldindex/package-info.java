@@ -1,4 +1,4 @@
-/** Indexes the values of one field in one segment, and decides which fields to index in advance. */
+/** Indexes the values of one field in one segment. */
 @NullMarked
 package io.lynse.engine.fieldindex;
 

@@ -1,18 +1,13 @@
 package io.lynse.engine.filter;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.fieldindex.ElementIndexKey;
-import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.fieldindex.FieldIndex;
-import io.lynse.engine.fieldindex.FieldIndexKey;
-import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.fieldindex.TermRanges;
 import io.lynse.engine.fieldindex.TermType;
 import io.lynse.engine.filter.ElementTest.Bound;
 import io.lynse.engine.filter.ElementTest.NumberRange;
 import io.lynse.engine.filter.ElementTest.OneOf;
 import io.lynse.engine.filter.ElementTest.TimeRange;
-import io.lynse.engine.filter.Expression.AnyElement;
 import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.engine.filter.IndexPlan.TermLookup;
 import io.lynse.model.field.Timestamp;
@@ -24,8 +19,7 @@ import java.util.Objects;
 
 /**
  * Plans the typed operators that test elements. A row matches through the term of its value or
- * through the term of an array element, so each plan is a union of two lookups. The operators are
- * two-valued, so a negation is the complement.
+ * through the term of an array element, so each plan is a union of two lookups.
  */
 final class ElementPlanner {
 
@@ -37,32 +31,18 @@ final class ElementPlanner {
         this.ofElements = ofElements;
     }
 
-    static IndexPlan plan(
-            AnyElement any, boolean wanted, int rowCount, IndexPlanner.IndexSource indexes) {
-        ElementTest test = any.test();
-        if (test instanceof OneOf list && IndexPlanner.isScanFaster(list.options(), rowCount))
-            return new IndexPlan.Unindexed();
-        if (!(test instanceof OneOf || test instanceof NumberRange || test instanceof TimeRange)) {
-            return new IndexPlan.Unindexed();
-        }
-        ElementPath path = any.path();
-        boolean timestamps = test instanceof TimeRange;
-        // Only for a top-level field do both kinds of path select the same value.
-        FieldIndex index =
-                indexes.indexOf(
-                        path.steps().isEmpty() && !timestamps
-                                ? new FieldIndexKey(FieldPath.of(path.root()))
-                                : new ElementIndexKey(path, timestamps),
-                        path.length());
-        if (index == null) return new IndexPlan.Unindexed();
+    /** Plans the rows with an element that passes a test. */
+    static IndexPlan plan(FieldIndex index, ElementTest test) {
         var matching =
                 new IndexPlan.Union(
                         List.of(
                                 new ElementPlanner(index, false).lookup(test),
                                 new ElementPlanner(index, true).lookup(test)));
-        if (wanted) return matching;
-        TermRanges all = index.all(TermType.NULL).or(index.notNull());
-        return new IndexPlan.Difference(new TermLookup(index, all, all, false), matching);
+        if (index.dottedNames().isEmpty()) return matching;
+        // Typed operators ignore dotted names, so the index has another field's value for these
+        // rows.
+        var unknown = new TermLookup(index, TermRanges.NONE, index.dottedNames(), true);
+        return new IndexPlan.Union(List.of(new IndexPlan.Difference(matching, unknown), unknown));
     }
 
     private TermLookup lookup(ElementTest test) {
@@ -70,6 +50,14 @@ final class ElementPlanner {
             case OneOf oneOf -> oneOf(oneOf);
             case NumberRange range -> numberRange(range.bounds());
             case TimeRange range -> timeRange(range.bounds());
+            case ElementTest.Prefix(String prefix) -> {
+                TermRanges terms = index.startingWith(typeOf(prefix), prefix);
+                yield new TermLookup(
+                        index,
+                        TermType.isAmbiguous(prefix) ? TermRanges.NONE : terms,
+                        terms,
+                        ofElements);
+            }
             default -> throw new IllegalArgumentException("no index can answer " + test);
         };
     }

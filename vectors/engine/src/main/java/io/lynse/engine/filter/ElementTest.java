@@ -1,5 +1,6 @@
 package io.lynse.engine.filter;
 
+import io.lynse.engine.fieldindex.GeoCell;
 import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.model.field.Haversine;
 import io.lynse.model.field.Timestamp;
@@ -117,6 +118,15 @@ interface ElementTest {
     sealed interface Region extends ElementTest {
         int POINT_STEPS = 64;
 
+        /** How much of a cell is in a region. {@link #UNKNOWN} is always a valid result. */
+        enum Overlap {
+            NONE,
+            FULL,
+            UNKNOWN
+        }
+
+        Overlap overlap(GeoCell cell, DeadlineChecker deadline);
+
         boolean contains(double latitude, double longitude, DeadlineChecker deadline);
 
         @Override
@@ -132,6 +142,30 @@ interface ElementTest {
     /** The points whose haversine distance from the center is less than the radius. */
     record Circle(double centerLatitude, double centerLongitude, double radiusMeters)
             implements Region {
+        /** The length of one degree of a great circle, rounded up. */
+        private static final double DEGREE_METERS = 111_196;
+
+        /** Exceeds the rounding error of two distances, which is largest near the antipode. */
+        private static final double ERROR_METERS = 2;
+
+        boolean coversEarth() {
+            return radiusMeters > 180 * DEGREE_METERS;
+        }
+
+        /** Applies the triangle inequality, which also holds at the poles and the antimeridian. */
+        @Override
+        public Overlap overlap(GeoCell cell, DeadlineChecker deadline) {
+            double latitude = (cell.south() + cell.north()) / 2;
+            double longitude = (cell.west() + cell.east()) / 2;
+            // A path along the middle parallel and then along a meridian reaches every point.
+            double alongParallel = (cell.east() - longitude) * Math.cos(Math.toRadians(latitude));
+            double reach = (alongParallel + cell.north() - latitude) * DEGREE_METERS + ERROR_METERS;
+            double distance =
+                    Haversine.meters(centerLatitude, centerLongitude, latitude, longitude);
+            if (distance - reach > radiusMeters) return Overlap.NONE;
+            return distance + reach < radiusMeters ? Overlap.FULL : Overlap.UNKNOWN;
+        }
+
         @Override
         public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
             return Haversine.meters(centerLatitude, centerLongitude, latitude, longitude)
@@ -142,16 +176,37 @@ interface ElementTest {
     /** A box without its edges. If west is greater than east, the box crosses the antimeridian. */
     record Box(double north, double west, double south, double east) implements Region {
         @Override
-        public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
-            return south < latitude
-                    && latitude < north
+        public Overlap overlap(GeoCell cell, DeadlineChecker deadline) {
+            if (!isWithinEdges(cell.south(), cell.east(), cell.north(), cell.west()))
+                return Overlap.NONE;
+            return isWithinEdges(cell.north(), cell.west(), cell.south(), cell.east())
+                    ? Overlap.FULL
+                    : Overlap.UNKNOWN;
+        }
+
+        /** Compares each edge with a separate coordinate. */
+        private boolean isWithinEdges(
+                double forNorth, double forWest, double forSouth, double forEast) {
+            return south < forSouth
+                    && forNorth < north
                     && (west > east
-                            ? west < longitude || longitude < east
-                            : west < longitude && longitude < east);
+                            ? west < forWest || forEast < east
+                            : west < forWest && forEast < east);
+        }
+
+        @Override
+        public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
+            return isWithinEdges(latitude, longitude, latitude, longitude);
         }
     }
 
     record InPolygon(Polygon polygon) implements Region {
+        @Override
+        public Overlap overlap(GeoCell cell, DeadlineChecker deadline) {
+            if (polygon.hasEdgeIn(cell, deadline)) return Overlap.UNKNOWN;
+            return contains(cell.south(), cell.west(), deadline) ? Overlap.FULL : Overlap.NONE;
+        }
+
         @Override
         public boolean contains(double latitude, double longitude, DeadlineChecker deadline) {
             return polygon.contains(latitude, longitude, deadline);

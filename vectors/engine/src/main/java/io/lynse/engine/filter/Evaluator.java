@@ -3,6 +3,7 @@ package io.lynse.engine.filter;
 import com.google.re2j.Pattern;
 
 import io.lynse.engine.fieldindex.ElementPath;
+import io.lynse.engine.fieldindex.ValueShapes;
 import io.lynse.engine.filter.Expression.AllEmpty;
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.AnyElement;
@@ -146,10 +147,11 @@ record Evaluator(
                 List<@Nullable Object> values = values(path);
                 yield values.isEmpty()
                         ? range.contains(0)
-                        : values.stream().anyMatch(value -> range.contains(size(value)));
+                        : values.stream()
+                                .anyMatch(value -> range.contains(ValueShapes.size(value)));
             }
             case AllEmpty(ElementPath path) ->
-                    values(path).stream().allMatch(value -> size(value) == 0);
+                    values(path).stream().allMatch(value -> ValueShapes.size(value) == 0);
             case AnyNull(ElementPath path) -> values(path).contains(null);
             case HasId test -> test.contains(Objects.requireNonNull(id));
             case Expression.InSlice(long index, long total) -> {
@@ -188,10 +190,6 @@ record Evaluator(
 
     private List<@Nullable Object> values(ElementPath path) {
         return path.values(scope.get(path.root()), deadlineChecker::spend);
-    }
-
-    private static int size(@Nullable Object value) {
-        return value == null ? 0 : value instanceof List<?> array ? array.size() : 1;
     }
 
     private boolean anyObject(List<@Nullable Object> values, Expression condition) {

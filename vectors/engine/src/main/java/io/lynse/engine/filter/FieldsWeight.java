@@ -1,14 +1,19 @@
 package io.lynse.engine.filter;
 
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.search.ConstantScoreScorerSupplier;
+import org.apache.lucene.search.BulkScorer;
+import org.apache.lucene.search.ConstantScoreScorer;
 import org.apache.lucene.search.ConstantScoreWeight;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.search.LeafCollector;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.QueryVisitor;
 import org.apache.lucene.search.ScoreMode;
+import org.apache.lucene.search.Scorer;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BitSetIterator;
+import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -44,16 +49,55 @@ final class FieldsWeight extends ConstantScoreWeight {
         scorerRequested = true;
         if (filter == null) return null;
         if (matches == null) matches = filter.matches();
-        return ConstantScoreScorerSupplier.fromIterator(
-                new BitSetIterator(matches, matches.cardinality()),
-                1,
-                ScoreMode.COMPLETE_NO_SCORES,
-                segment.reader().maxDoc());
+        var result = new Matches(matches);
+        return new ScorerSupplier() {
+            @Override
+            public Scorer get(long leadCost) {
+                return new ConstantScoreScorer(1, ScoreMode.COMPLETE_NO_SCORES, result.iterator());
+            }
+
+            @Override
+            public BulkScorer bulkScorer() {
+                return result;
+            }
+
+            @Override
+            public long cost() {
+                return result.count;
+            }
+        };
     }
 
     @Override
     public boolean isCacheable(LeafReaderContext segment) {
         return true;
+    }
+
+    /** Passes a bit set to the cache, which would otherwise collect the rows one at a time. */
+    static final class Matches extends BulkScorer {
+        final FixedBitSet rows;
+        final int count;
+
+        private Matches(FixedBitSet rows) {
+            this.rows = rows;
+            count = rows.cardinality();
+        }
+
+        DocIdSetIterator iterator() {
+            return new BitSetIterator(rows, count);
+        }
+
+        @Override
+        public int score(LeafCollector collector, @Nullable Bits accepted, int min, int max)
+                throws IOException {
+            var scorer = new ConstantScoreScorer(1, ScoreMode.COMPLETE_NO_SCORES, iterator());
+            return new DefaultBulkScorer(scorer).score(collector, accepted, min, max);
+        }
+
+        @Override
+        public long cost() {
+            return count;
+        }
     }
 
     /** The cache key of a filter. See {@link Filter#cacheKey}. */

@@ -18,10 +18,8 @@ import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.search.BulkScorer;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.LRUQueryCache;
-import org.apache.lucene.search.LeafCollector;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.QueryCachingPolicy;
-import org.apache.lucene.search.Scorable;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.BitDocIdSet;
@@ -79,24 +77,14 @@ public final class FilterCache {
                 @Override
                 protected CacheAndCount cacheImpl(BulkScorer scorer, int documents)
                         throws IOException {
-                    var selected = new RoaringDocIdSet.Builder(documents);
-                    var collector =
-                            new LeafCollector() {
-                                @Override
-                                public void setScorer(Scorable scores) {}
-
-                                @Override
-                                public void collect(int document) {
-                                    selected.add(document);
-                                }
-                            };
-                    scorer.score(collector, null, 0, DocIdSetIterator.NO_MORE_DOCS);
-                    RoaringDocIdSet built = selected.build();
-                    int count = built.cardinality();
-                    if (count <= documents / DENSE_DIVISOR) return new CacheAndCount(built, count);
-                    var bits = new FixedBitSet(documents);
-                    bits.or(built.iterator());
-                    return new CacheAndCount(new BitDocIdSet(bits, count), count);
+                    var matches = (FieldsWeight.Matches) scorer;
+                    return new CacheAndCount(
+                            matches.count <= documents / DENSE_DIVISOR
+                                    ? new RoaringDocIdSet.Builder(documents)
+                                            .add(matches.iterator())
+                                            .build()
+                                    : new BitDocIdSet(matches.rows, matches.count),
+                            matches.count);
                 }
             };
 

@@ -2,9 +2,8 @@ package io.lynse.engine.filter;
 
 import io.lynse.analysis.Analysis;
 import io.lynse.engine.fieldindex.ElementIndexKey;
+import io.lynse.engine.fieldindex.ElementIndexKey.Content;
 import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.fieldindex.FieldIndexKey;
-import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.postings.PostingsKey;
 import io.lynse.model.text.Language;
 
@@ -18,18 +17,15 @@ public final class FilterIndexes {
 
     /** Returns the indexes for keywords, numbers, booleans and UUIDs. */
     public static Set<PostingsKey<?>> forValues(ElementPath path) {
-        return Set.of(
-                path.steps().isEmpty()
-                        ? new FieldIndexKey(FieldPath.of(path.root()))
-                        : new ElementIndexKey(path, false));
+        return withShapes(path, Set.of(PathPlanner.elementsKey(path)));
     }
 
     public static Set<PostingsKey<?>> forTimes(ElementPath path) {
-        return Set.of(new ElementIndexKey(path, true));
+        return withShapes(path, Set.of(new ElementIndexKey(path, Content.TIMES)));
     }
 
     public static Set<PostingsKey<?>> forGeo(ElementPath path) {
-        return forValues(path);
+        return withShapes(path, Set.of(new ElementIndexKey(path, Content.POINTS)));
     }
 
     /**
@@ -49,6 +45,15 @@ public final class FilterIndexes {
         if (isPlain)
             keys.add(new MatchIndexKey(path, new Tokenizer(whitespace, analysis.lowercases())));
         if (!isPlain || hasLimits) keys.add(MatchIndexKey.of(path, analysis));
+        return withShapes(path, keys);
+    }
+
+    /** Adds the indexes for {@code IS_EMPTY}, {@code IS_NULL} and {@code VALUE_COUNT}. */
+    private static Set<PostingsKey<?>> withShapes(ElementPath path, Set<PostingsKey<?>> ofType) {
+        var keys = new HashSet<>(ofType);
+        keys.add(new ElementIndexKey(path, Content.SHAPES));
+        ElementPath array = path.enclosingArray();
+        if (array != null) keys.add(new ElementIndexKey(array, Content.SHAPES));
         return Set.copyOf(keys);
     }
 }

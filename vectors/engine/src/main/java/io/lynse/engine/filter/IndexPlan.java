@@ -28,8 +28,66 @@ interface IndexPlan {
     /** Returns an upper bound for the number of candidates, without reading any rows. */
     long rowsMax();
 
+    /** Returns a lower bound for the number of certain rows, without reading any rows. */
+    default long rowsMin() {
+        return 0;
+    }
+
+    /** Estimates the number of postings that {@link #run} reads. */
+    default long cost(int rowCount) {
+        return Math.min(rowsMax(), rowCount);
+    }
+
     /** Returns new bit sets, which the caller may modify. */
     RowBounds run(int rowCount, DeadlineChecker deadline);
+
+    /** Returns the rows that have one of the terms, for the whole value or for an element. */
+    static IndexPlan anyTerm(FieldIndex index, TermRanges certain, TermRanges possible) {
+        TermRanges whole = index.wholeValues();
+        var values = new TermLookup(index, certain.and(whole), possible.and(whole), false);
+        var elements = new TermLookup(index, certain.andNot(whole), possible.andNot(whole), true);
+        return elements.possible().isEmpty() ? values : new Union(List.of(values, elements));
+    }
+
+    /** Returns the same candidates, all of which the evaluator must decide. */
+    default IndexPlan rechecked() {
+        return new Intersection(List.of(this, new Unindexed()));
+    }
+
+    /** A condition that no row satisfies. */
+    record NoRows() implements IndexPlan {
+        @Override
+        public long rowsMax() {
+            return 0;
+        }
+
+        @Override
+        public RowBounds run(int rowCount, DeadlineChecker deadline) {
+            deadline.spend(rowCount / Long.SIZE);
+            return new RowBounds(new FixedBitSet(rowCount), new FixedBitSet(rowCount));
+        }
+    }
+
+    /** The rows of a part that are not in a plan. */
+    record Complement(IndexPlan excluded, int partRows) implements IndexPlan {
+        @Override
+        public long rowsMax() {
+            return partRows - excluded.rowsMin();
+        }
+
+        @Override
+        public long cost(int rowCount) {
+            return excluded.cost(rowCount);
+        }
+
+        @Override
+        public RowBounds run(int rowCount, DeadlineChecker deadline) {
+            RowBounds bounds = excluded.run(rowCount, deadline);
+            bounds.certain.flip(0, rowCount);
+            bounds.possible.flip(0, rowCount);
+            return new RowBounds(bounds.possible, bounds.certain);
+        }
+    }
 
     /** A condition that no index can answer. Every row is a candidate. */
     record Unindexed() implements IndexPlan {
@@ -57,6 +115,17 @@ interface IndexPlan {
         @Override
         public long rowsMax() {
             return index.count(possible);
+        }
+
+        @Override
+        public long rowsMin() {
+            return ofElements ? 0 : index.count(certain);
+        }
+
+        /** The index reads the other rows instead if they are fewer. */
+        @Override
+        public long cost(int rowCount) {
+            return Math.min(rowsMax(), rowCount - rowsMin());
         }
 
         @Override
@@ -102,7 +171,7 @@ interface IndexPlan {
             RowBounds result = plans.getFirst().run(rowCount, deadline);
             for (IndexPlan plan : plans.subList(1, plans.size())) {
                 long recheckCost = (long) result.possible.cardinality() * POSTINGS_PER_RECHECK;
-                if (recheckCost < Math.min(plan.rowsMax(), rowCount)) {
+                if (recheckCost < plan.cost(rowCount)) {
                     result.certain.clear();
                     break;
                 }
@@ -118,6 +187,20 @@ interface IndexPlan {
     record Union(List<IndexPlan> plans, long rowsMax) implements IndexPlan {
         Union(List<IndexPlan> plans) {
             this(List.copyOf(plans), plans.stream().mapToLong(IndexPlan::rowsMax).sum());
+        }
+
+        @Override
+        public long rowsMin() {
+            long rows = 0;
+            for (IndexPlan plan : plans) rows = Math.max(rows, plan.rowsMin());
+            return rows;
+        }
+
+        @Override
+        public long cost(int rowCount) {
+            long postings = 0;
+            for (IndexPlan plan : plans) postings += plan.cost(rowCount);
+            return Math.min(postings, rowCount);
         }
 
         @Override

@@ -7,8 +7,12 @@ import io.lynse.engine.fieldindex.FieldIndexKey;
 import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.fieldindex.TermRanges;
 import io.lynse.engine.fieldindex.TermType;
+import io.lynse.engine.fieldindex.VectorPresenceKey;
+import io.lynse.engine.filter.Expression.AllEmpty;
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.AnyElement;
+import io.lynse.engine.filter.Expression.AnyNull;
+import io.lynse.engine.filter.Expression.AnyObject;
 import io.lynse.engine.filter.Expression.AtLeast;
 import io.lynse.engine.filter.Expression.Between;
 import io.lynse.engine.filter.Expression.Compare;
@@ -16,8 +20,11 @@ import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.engine.filter.Expression.Constant;
 import io.lynse.engine.filter.Expression.Contains;
 import io.lynse.engine.filter.Expression.Field;
+import io.lynse.engine.filter.Expression.HasSparse;
+import io.lynse.engine.filter.Expression.HasVector;
 import io.lynse.engine.filter.Expression.InList;
 import io.lynse.engine.filter.Expression.IsNull;
+import io.lynse.engine.filter.Expression.Like;
 import io.lynse.engine.filter.Expression.Not;
 import io.lynse.engine.filter.Expression.NumericString;
 import io.lynse.engine.filter.Expression.Or;
@@ -35,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -71,16 +79,21 @@ final class IndexPlanner {
     private final List<FieldPath> paths;
     private final ViewPart part;
     private final IndexSource indexes;
+    private final PathPlanner typed;
 
-    private IndexPlanner(List<FieldPath> paths, ViewPart part, IndexSource indexes) {
+    private IndexPlanner(
+            List<FieldPath> paths, ViewPart part, IndexSource indexes, DeadlineChecker deadline) {
         this.part = part;
         this.paths = paths;
         this.indexes = indexes;
+        typed = new PathPlanner(indexes, part.size(), deadline);
     }
 
     /** Plans a condition. Only fields whose index would be used are requested from the source. */
-    static IndexPlan plan(Filter filter, ViewPart part, IndexSource indexes) {
-        return new IndexPlanner(filter.paths(), part, indexes).plan(filter.condition(), true);
+    static IndexPlan plan(
+            Filter filter, ViewPart part, IndexSource indexes, DeadlineChecker deadline) {
+        return new IndexPlanner(filter.paths(), part, indexes, deadline)
+                .plan(filter.condition(), true);
     }
 
     /** Returns whether testing each row takes less time than looking up each value of a list. */
@@ -122,22 +135,65 @@ final class IndexPlanner {
             case Field field ->
                     withIndex(
                             field, index -> exact(index, index.equalTo(TermType.BOOLEAN, wanted)));
-            case AnyElement(ElementPath path, TextMatch match) -> textMatch(path, match, wanted);
-            case AnyElement any -> ElementPlanner.plan(any, wanted, part.size(), indexes);
+            case Like(Field field, LikePattern pattern) when !pattern.prefix().isEmpty() ->
+                    withIndex(field, index -> like(index, pattern, wanted));
+            case Constant(Object value) -> constant(Objects.equals(value, wanted));
+            case Compare(Constant(Number a), Comparison operator, Constant(Number b)) ->
+                    constant(operator.holds(Numbers.compare(a, b)) == wanted);
+            case AnyElement(ElementPath path, ElementTest test) ->
+                    twoValued(typed.anyElement(path, test), wanted);
+            case AnyObject(ElementPath path, Expression condition) ->
+                    twoValued(new NestedPlanner(typed, path).plan(condition, true), wanted);
+            case AllEmpty(ElementPath path) -> twoValued(typed.anyNotEmpty(path), !wanted);
+            case AnyNull(ElementPath path) -> twoValued(typed.anyNull(path), wanted);
+            case Expression.ValueCount(ElementPath path, var range) ->
+                    twoValued(typed.anySize(path, range), wanted);
+            case HasVector(String name) -> hasVector(/* sparse= */ false, name, wanted);
+            case HasSparse(String name) -> hasVector(/* sparse= */ true, name, wanted);
             case Expression.HasId test when part instanceof SegmentView segment ->
                     new IdPlan(segment, test, wanted);
-            // A match satisfies at least one condition. The evaluator counts them.
-            case AtLeast(long count, List<Expression> conditions)
-                    when wanted && count > 0 && !conditions.isEmpty() ->
-                    new Intersection(List.of(combine(conditions, true, false), UNINDEXED));
+            case AtLeast(long count, List<Expression> conditions) ->
+                    atLeast(count, conditions, wanted);
             default -> UNINDEXED;
         };
     }
 
-    private IndexPlan textMatch(ElementPath path, TextMatch match, boolean wanted) {
-        List<InvertedIndex> found =
-                indexes.textIndexesOf(new MatchIndexKey(path, match.splitter()));
-        return found.isEmpty() ? UNINDEXED : new TextLookup(found, match, wanted);
+    /** Plans a condition that is never null, given the rows for which it is true. */
+    private IndexPlan twoValued(IndexPlan matching, boolean wanted) {
+        return wanted || matching instanceof Unindexed
+                ? matching
+                : new IndexPlan.Complement(matching, part.size());
+    }
+
+    private IndexPlan constant(boolean matches) {
+        return twoValued(new IndexPlan.NoRows(), !matches);
+    }
+
+    private IndexPlan atLeast(long count, List<Expression> conditions, boolean wanted) {
+        if (count == 0) return constant(wanted);
+        if (count > conditions.size()) return constant(!wanted);
+        var plans = new ArrayList<IndexPlan>();
+        for (Expression condition : conditions) plans.add(plan(condition, true));
+        return twoValued(new ThresholdPlan((int) count, plans), wanted);
+    }
+
+    private IndexPlan hasVector(boolean sparse, @Nullable String name, boolean wanted) {
+        FieldIndex index =
+                indexes.indexOf(
+                        new VectorPresenceKey(sparse, name), name == null ? 0 : name.length());
+        return index == null ? UNINDEXED : exact(index, index.equalTo(TermType.BOOLEAN, wanted));
+    }
+
+    private static IndexPlan like(FieldIndex index, LikePattern pattern, boolean wanted) {
+        String prefix = pattern.prefix();
+        TermRanges possible = index.startingWith(TermType.STRING, prefix);
+        TermRanges certain =
+                pattern.matchesEverySuffix() && !TermType.isAmbiguous(prefix)
+                        ? possible
+                        : TermRanges.NONE;
+        if (wanted) return new TermLookup(index, certain, possible, false);
+        TermRanges strings = index.all(TermType.STRING);
+        return new TermLookup(index, strings.andNot(possible), strings.andNot(certain), false);
     }
 
     private IndexPlan withIndex(Field field, Function<FieldIndex, IndexPlan> planner) {
@@ -154,11 +210,6 @@ final class IndexPlanner {
         var plans = new ArrayList<IndexPlan>();
         var lookups = new LinkedHashMap<FieldIndex, TermLookup>();
         for (Expression condition : conditions) {
-            // An alternative that cannot match must not turn a lookup into a scan.
-            if (wanted
-                    && !intersect
-                    && condition instanceof AtLeast(long count, var parts)
-                    && count > parts.size()) continue;
             IndexPlan plan = plan(condition, wanted);
             if (plan instanceof TermLookup lookup && !lookup.ofElements()) {
                 lookups.merge(lookup.index(), lookup, (a, b) -> merge(a, b, intersect));
@@ -200,7 +251,12 @@ final class IndexPlanner {
             if (operator.holds(-1) == wanted) certain = certain.or(index.below(type, value));
             if (operator.holds(1) == wanted) certain = certain.or(index.above(type, value));
             if (TermType.isAmbiguous(value)) {
-                ambiguous = ambiguous.or(index.equalTo(type, value));
+                TermRanges tied = index.tiedWith(type, value);
+                // A different hash proves that two strings are unequal, but does not order them.
+                boolean isEquality = operator.holds(-1) == operator.holds(1);
+                TermRanges undecided = isEquality ? index.equalTo(type, value) : tied;
+                if (operator.holds(1) == wanted) certain = certain.or(tied.andNot(undecided));
+                ambiguous = ambiguous.or(undecided);
             } else if (operator.holds(0) == wanted) {
                 certain = certain.or(index.equalTo(type, value));
             }

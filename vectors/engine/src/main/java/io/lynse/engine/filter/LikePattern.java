@@ -31,7 +31,25 @@ final class LikePattern {
     }
 
     boolean matchesEveryText() {
-        return tokens.length > 0 && Arrays.stream(tokens).allMatch(token -> token == ANY_RUN);
+        return prefixLength() == 0 && matchesEverySuffix();
+    }
+
+    /** Returns the characters before the first wildcard. */
+    String prefix() {
+        return new String(tokens, 0, prefixLength());
+    }
+
+    /** Returns whether every text that starts with the {@link #prefix} matches. */
+    boolean matchesEverySuffix() {
+        int from = prefixLength();
+        return from < tokens.length
+                && Arrays.stream(tokens, from, tokens.length).allMatch(token -> token == ANY_RUN);
+    }
+
+    private int prefixLength() {
+        int length = 0;
+        while (length < tokens.length && tokens[length] >= 0) length++;
+        return length;
     }
 
     boolean match(String text, DeadlineChecker deadlineChecker) {

@@ -37,14 +37,15 @@ final class MemtableTextPlan implements IndexPlanner.IndexSource {
     static IndexPlan.RowBounds run(Filter filter, MemtableView memtable, Deadline deadline)
             throws IOException {
         var source = new MemtableTextPlan(memtable, deadline);
+        var deadlineChecker = new DeadlineChecker(deadline);
         IndexPlan plan;
         try {
-            plan = IndexPlanner.plan(filter, memtable, source);
+            plan = IndexPlanner.plan(filter, memtable, source, deadlineChecker);
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
         }
         if (source.indexes.isEmpty()) plan = new IndexPlan.Unindexed();
-        return plan.run(Math.max(1, memtable.size()), new DeadlineChecker(deadline));
+        return plan.run(Math.max(1, memtable.size()), deadlineChecker);
     }
 
     @Override

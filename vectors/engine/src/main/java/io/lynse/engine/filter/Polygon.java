@@ -1,5 +1,7 @@
 package io.lynse.engine.filter;
 
+import io.lynse.engine.fieldindex.GeoCell;
+
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
@@ -31,6 +33,12 @@ record Polygon(Ring exterior, List<Ring> holes) {
             if (hole.locate(longitude, latitude, deadline) != Location.OUTSIDE) return false;
         }
         return true;
+    }
+
+    /** Returns whether an edge touches a cell. Otherwise the cell is entirely inside or outside. */
+    boolean hasEdgeIn(GeoCell cell, DeadlineChecker deadline) {
+        return exterior.hasEdgeIn(cell, deadline)
+                || holes.stream().anyMatch(hole -> hole.hasEdgeIn(cell, deadline));
     }
 
     /** A closed line. The last point is connected to the first. */
@@ -80,6 +88,28 @@ record Polygon(Ring exterior, List<Ring> holes) {
                 if (Math.abs(ys[i]) > LATITUDE_MAX || Math.abs(xs[i]) > LONGITUDE_MAX) return null;
             }
             return new Ring(xs, ys);
+        }
+
+        private boolean hasEdgeIn(GeoCell cell, DeadlineChecker deadline) {
+            double left = cell.west();
+            double right = cell.east();
+            double bottom = cell.south();
+            double top = cell.north();
+            deadline.spend(EDGE_STEPS);
+            if (east < left || west > right || north < bottom || south > top) return false;
+            deadline.spend((long) EDGE_STEPS * xs.length);
+            for (int from = xs.length - 1, to = 0; to < xs.length; from = to++) {
+                if (Math.max(xs[from], xs[to]) < left
+                        || Math.min(xs[from], xs[to]) > right
+                        || Math.max(ys[from], ys[to]) < bottom
+                        || Math.min(ys[from], ys[to]) > top) continue;
+                int side = side(from, to, left, bottom, deadline);
+                if (side == 0
+                        || side != side(from, to, left, top, deadline)
+                        || side != side(from, to, right, bottom, deadline)
+                        || side != side(from, to, right, top, deadline)) return true;
+            }
+            return false;
         }
 
         private Location locate(double x, double y, DeadlineChecker deadline) {

@@ -57,7 +57,7 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
         this.deadline = deadline;
         deadlineChecker = new DeadlineChecker(deadline);
         deadlineChecker.spend(1);
-        plan = IndexPlanner.plan(filter, segment, this);
+        plan = IndexPlanner.plan(filter, segment, this, deadlineChecker);
     }
 
     /** Returns whether there are so few candidates that the result is not worth caching. */
@@ -106,7 +106,7 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
             if (built == null) continue;
             indexes.put(key, built);
             missing.remove(key);
-            plan = IndexPlanner.plan(filter, segment, this);
+            plan = IndexPlanner.plan(filter, segment, this, deadlineChecker);
         }
     }
 

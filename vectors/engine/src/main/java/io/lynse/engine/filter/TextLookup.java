@@ -19,17 +19,14 @@ final class TextLookup implements IndexPlan {
     private final List<InvertedIndex> indexes;
     private final Mode mode;
     private final boolean isSequence;
-    private final boolean wanted;
     private final List<BytesRef> terms;
     private final long rowsMax;
 
     /**
      * @param indexes at least one index, over consecutive rows from row 0
-     * @param wanted whether to find the rows that match, or those that do not
      */
-    TextLookup(List<InvertedIndex> indexes, TextMatch match, boolean wanted) {
+    TextLookup(List<InvertedIndex> indexes, TextMatch match) {
         this.indexes = indexes;
-        this.wanted = wanted;
         // Without terms, a union is empty and an intersection is not.
         mode = match.query().isEmpty() ? Mode.ANY : match.mode();
         isSequence = mode == Mode.PHRASE && match.query().size() > 1;
@@ -39,7 +36,7 @@ final class TextLookup implements IndexPlan {
                         .distinct()
                         .toList();
         var counts = terms.stream().mapToLong(this::count).summaryStatistics();
-        rowsMax = !wanted ? indexedRows() : mode == Mode.ANY ? counts.getSum() : counts.getMin();
+        rowsMax = mode == Mode.ANY ? counts.getSum() : counts.getMin();
     }
 
     /** Omits the rows that no index covers. Only a memtable can have such rows. */
@@ -53,10 +50,7 @@ final class TextLookup implements IndexPlan {
         RowBounds matching =
                 mode == Mode.ANY ? union(rowCount, deadline) : intersection(rowCount, deadline);
         if (indexedRows() < rowCount) matching.possible().set(indexedRows(), rowCount);
-        if (wanted) return matching;
-        matching.certain().flip(0, rowCount);
-        matching.possible().flip(0, rowCount);
-        return new RowBounds(matching.possible(), matching.certain());
+        return matching;
     }
 
     private RowBounds union(int rowCount, DeadlineChecker deadline) {

@@ -4,6 +4,7 @@ import io.lynse.engine.fieldindex.ElementIndexKey;
 import io.lynse.engine.fieldindex.FieldIndexKey;
 import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.fieldindex.ValueIndexKey;
+import io.lynse.engine.fieldindex.VectorPresenceKey;
 import io.lynse.engine.filter.MatchIndexKey;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.postings.PostingsKey;
@@ -37,6 +38,7 @@ public final class IndexKeys {
             case FieldIndexKey.KIND -> new FieldIndexKey(new FieldPath(parameters));
             case ElementIndexKey.KIND -> ElementIndexKey.parse(parameters);
             case ValueIndexKey.KIND -> ValueIndexKey.parse(parameters);
+            case VectorPresenceKey.KIND -> VectorPresenceKey.parse(parameters);
             case MatchIndexKey.KIND -> MatchIndexKey.parse(parameters);
             case TextIndexKey.KIND -> TextIndexKey.parse(parameters);
             case SparseIndexKey.KIND ->

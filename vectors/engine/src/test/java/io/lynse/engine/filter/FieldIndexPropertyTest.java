@@ -82,20 +82,39 @@ class FieldIndexPropertyTest {
                     "😀",
                     "?",
                     "a\0",
-                    "x".repeat(63),
-                    "x".repeat(64),
-                    "x".repeat(64) + "a",
-                    "x".repeat(64) + "b",
-                    "x".repeat(63) + "😀",
-                    "x".repeat(63) + "😁",
-                    "x".repeat(64) + "😀",
+                    "a b",
+                    "a%",
+                    "x".repeat(256) + "ab",
+                    "x".repeat(300),
+                    "x".repeat(255),
+                    "x".repeat(256),
+                    "x".repeat(256) + "a",
+                    "x".repeat(256) + "b",
+                    "x".repeat(255) + "😀",
+                    "x".repeat(255) + "😁",
+                    "x".repeat(256) + "😀",
                     "2026-04-01",
                     "2026-04-01T02:00:00+02:00",
                     "2026-04-01T00:00:00.000000001Z",
                     "2026-03-31 23:59:60.5");
 
     private static final List<String> PATHS =
-            List.of("a", "b", "dense", "no", "m.k", "\"m.k\"", "a[]", "a[0]", "a[].k", "m.n[].k");
+            List.of(
+                    "a", "b", "dense", "no", "m.k", "\"m.k\"", "a[]", "a[0]", "a[].k", "m.n[].k",
+                    "a[][]", "o[].k", "o[].k[]");
+    private static final List<String> INNER_PATHS = List.of("k", "k", "j", "k[]", "k.k", "no");
+    private static final List<String> PREFIXES =
+            List.of(
+                    "",
+                    "a",
+                    "a\\%",
+                    "2026-04",
+                    "😀",
+                    "x",
+                    "x".repeat(255),
+                    "x".repeat(256),
+                    "x".repeat(255) + "😀",
+                    "x".repeat(256) + "a");
     private static final List<String> TIMES =
             List.of("'2026-04-01'", "'2026-04-01T00:00:00.000000001'", "'2026-03-31T23:59:60Z'");
     private static final List<String> FIELDS =
@@ -134,10 +153,37 @@ class FieldIndexPropertyTest {
                 if (step != 3) rows.flush();
                 try (ReadView view = rows.view()) {
                     for (int i = 0; i < 120; i++) compare(filters, view, model, condition(3));
-                    for (int i = 0; i < 80; i++) compare(filters, view, model, typedPredicate());
+                    for (int i = 0; i < 240; i++) compare(filters, view, model, typedPredicate());
                     assertThat(indexes.bytes()).isPositive();
                 }
             }
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void geoIndexesAgreeWithEvaluator(long seed) throws IOException {
+        random = new Random(seed);
+        var model = new HashMap<RowId, Fields>();
+        var fields = new ArrayList<Fields>();
+        for (int row = 0; row < 2_000; row++) {
+            fields.add(
+                    Fields.of(
+                            Map.of(
+                                    "g",
+                                    random.nextInt(4) > 0 ? point() : List.of(point(), point()))));
+            model.put(RowId.of(row), fields.getLast());
+        }
+        try (var indexes = new SegmentIndexCache(64 << 20);
+                var rows = new ScratchRows(directory)) {
+            rows.upsert(0, fields, 1);
+            rows.flush();
+            var filters = new FilterCache(indexes);
+            try (ReadView view = rows.view()) {
+                for (int i = 0; i < 100; i++)
+                    compare(filters, view, model, (random.nextBoolean() ? "NOT " : "") + region());
+            }
+            assertThat(filters.evaluatedRows()).isLessThan(100L * fields.size() / 2);
         }
     }
 
@@ -173,7 +219,7 @@ class FieldIndexPropertyTest {
                                 "any_in('t', 17) OR any_in('m.k', 'v1')",
                                 "any_range('t[0]', '>', 499, '<=', 501)",
                                 "any_datetime('d', '>=', '1500-01-01', '<', '1501-06-01')",
-                                "at_least(2, any_in('n', 1), (n = 2))",
+                                "at_least(2, any_in('n', 1), (n = 2), (n >= 0))",
                                 "NOT (n < 500 OR 501 < n)",
                                 "m.k = 'v1' OR t CONTAINS 2",
                                 "n < 2 AND m.k LIKE 'v%'")) {
@@ -182,7 +228,8 @@ class FieldIndexPropertyTest {
                             IndexPlanner.plan(
                                     filter,
                                     segment,
-                                    (key, _) -> indexes.getOrBuild(segment, key, DEADLINE));
+                                    (key, _) -> indexes.getOrBuild(segment, key, DEADLINE),
+                                    new DeadlineChecker(DEADLINE));
                     assertThat(plan.rowsMax()).as(where).isEqualTo(2);
                     assertThat(new SegmentFilter(filter, segment, indexes, DEADLINE).isSelective())
                             .isTrue();
@@ -221,6 +268,53 @@ class FieldIndexPropertyTest {
                                 .toList());
     }
 
+    private Object point() {
+        return switch (random.nextInt(40)) {
+            case 0 -> Map.of("lat", pick(SCALARS), "lon", pick(SCALARS));
+            case 1 -> Map.of("lat", degrees(180), "lon", degrees(360));
+            case 2 -> pick(SCALARS);
+            default -> Map.of("lat", degrees(90), "lon", degrees(180));
+        };
+    }
+
+    /** Prefers the poles, the antimeridian and the edges of large cells, at every scale. */
+    private double degrees(double max) {
+        double offset = pick(List.of(0.0, 1e-14, 1e-6, 1e-4, 1.0, 50.0)) * random.nextGaussian();
+        return Math.clamp(max * pick(List.of(-1.0, 0.0, 0.3, 1.0)) + offset, -max, max);
+    }
+
+    private String region() {
+        return switch (random.nextInt(3)) {
+            case 0 ->
+                    "any_geo_radius('g', %s, %s, %s)"
+                            .formatted(
+                                    degrees(90),
+                                    degrees(180),
+                                    pick(
+                                            List.of(
+                                                    -1.0,
+                                                    0.0,
+                                                    0.1,
+                                                    10.0,
+                                                    1e5,
+                                                    5e6,
+                                                    10_007_557.2,
+                                                    2e7,
+                                                    20_015_114.4,
+                                                    3e7)));
+            case 1 ->
+                    "any_geo_box('g', %s, %s, %s, %s)"
+                            .formatted(degrees(90), degrees(180), degrees(90), degrees(180));
+            default -> "any_geo_polygon('g', " + ring() + arguments(2, this::ring) + ")";
+        };
+    }
+
+    private String ring() {
+        return Stream.generate(() -> degrees(90) + " " + degrees(180))
+                .limit(random.nextInt(3, 7))
+                .collect(Collectors.joining(", ", "'", "'"));
+    }
+
     private Fields fields() {
         var fields = new HashMap<String, @Nullable Object>();
         fields.put("a", value());
@@ -232,7 +326,15 @@ class FieldIndexPropertyTest {
         nested.put("k", value());
         nested.put("n", value());
         fields.put("m", random.nextInt(4) == 0 ? value() : nested);
+        fields.put("o", Stream.generate(this::object).limit(random.nextInt(4)).toList());
         return Fields.of(fields);
+    }
+
+    private Map<String, @Nullable Object> object() {
+        var object = new HashMap<String, @Nullable Object>();
+        if (random.nextInt(4) > 0) object.put("k", value());
+        if (random.nextBoolean()) object.put("j", value());
+        return object;
     }
 
     private @Nullable Object value() {
@@ -269,7 +371,7 @@ class FieldIndexPropertyTest {
 
     private String predicate(String field) {
         String not = random.nextBoolean() ? " NOT" : "";
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(15)) {
             case 0, 1, 2 -> field + " " + pick(OPERATORS) + " " + literal();
             case 3 -> literal() + " " + pick(OPERATORS) + " " + field;
             case 4 -> field + not + " BETWEEN " + literal() + " AND " + literal();
@@ -279,15 +381,60 @@ class FieldIndexPropertyTest {
                             .collect(Collectors.joining(", ", field + not + " IN (", ")"));
             case 7, 8 -> not + " " + field + " CONTAINS " + literal();
             case 9 -> field + " IS" + not + " NULL";
+            case 11, 12 ->
+                    field
+                            + not
+                            + " LIKE '"
+                            + pick(PREFIXES)
+                            + pick(List.of("%'", "%%'", "'", "_'", "%b'"));
+            case 13 -> not + pick(List.of(" true", " false", " null", " 1 = 1.0", " 2 < 1"));
             case 10 -> not + " " + field;
             default -> field + pick(List.of(" LIKE 'x%'", " + 1 > 2", " = dense"));
         };
     }
 
+    private String atLeast(Supplier<String> condition) {
+        return "at_least("
+                + random.nextInt(6)
+                + arguments(7, () -> "(" + condition.get() + ")")
+                + ")";
+    }
+
+    private String innerCondition(int depth) {
+        Supplier<String> inner = () -> innerCondition(depth - 1);
+        return switch (depth == 0 ? 0 : random.nextInt(8)) {
+            case 0, 1 -> pathPredicate(INNER_PATHS);
+            case 2 -> "NOT (" + inner.get() + ")";
+            case 3 -> atLeast(inner);
+            case 4 -> "any_object('k', (" + inner.get() + "))";
+            case 5 -> pick(List.of("true", "false", "null"));
+            default -> "(" + inner.get() + pick(List.of(" AND ", " OR ")) + inner.get() + ")";
+        };
+    }
+
     private String typedPredicate() {
-        String path = "('" + pick(PATHS) + "'";
+        String not = random.nextBoolean() ? "NOT " : "";
+        return switch (random.nextInt(12)) {
+            case 0 ->
+                    not
+                            + "has_id(7"
+                            + arguments(50, () -> String.valueOf(random.nextInt(700)))
+                            + ")";
+            case 1 -> not + atLeast(() -> predicate(pick(FIELDS)));
+            case 2, 3, 4, 5 ->
+                    not
+                            + "any_object('%s', (%s))"
+                                    .formatted(
+                                            pick(List.of("o", "o[]", "a", "m", "m.n")),
+                                            innerCondition(2));
+            default -> pathPredicate(PATHS);
+        };
+    }
+
+    private String pathPredicate(List<String> paths) {
+        String path = "('" + pick(paths) + "'";
         String call =
-                switch (random.nextInt(9)) {
+                switch (random.nextInt(16)) {
                     case 0, 1, 2, 3 ->
                             pick(List.of("any_in", "any_not_in"))
                                     + path
@@ -298,8 +445,31 @@ class FieldIndexPropertyTest {
                                     + path
                                     + arguments(2, () -> bound(scalar(Number.class::isInstance)));
                     case 6, 7 -> "any_datetime" + path + arguments(2, () -> bound(pick(TIMES)));
-                    default ->
-                            "has_id(7" + arguments(50, () -> String.valueOf(random.nextInt(700)));
+                    case 8, 9 -> "any_prefix" + path + ", '" + pick(PREFIXES) + "'";
+                    case 10, 11 ->
+                            "value_count"
+                                    + path
+                                    + arguments(
+                                            2,
+                                            () ->
+                                                    bound(
+                                                            pick(
+                                                                    List.of(
+                                                                            "-1e300", "-0.0", "0",
+                                                                            "1", "1.5", "2",
+                                                                            "1e300"))));
+                    case 12 ->
+                            "text_match"
+                                    + path
+                                    + ", '%s', 'a b'"
+                                            .formatted(
+                                                    pick(
+                                                            List.of(
+                                                                    "all",
+                                                                    "all_combined",
+                                                                    "any",
+                                                                    "phrase")));
+                    default -> pick(List.of("is_empty", "is_null")) + path;
                 };
         return (random.nextBoolean() ? "NOT " : "") + call + ")";
     }

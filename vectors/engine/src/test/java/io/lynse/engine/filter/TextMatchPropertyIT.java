@@ -158,14 +158,16 @@ class TextMatchPropertyIT {
                                             new MatchIndexKey(any.path(), match.splitter()))
                                     .cover(memtable, new WorkTimer(DEADLINE));
                     var bounds =
-                            new TextLookup(runs, match, true)
+                            new TextLookup(runs, match)
                                     .run(memtable.size(), new DeadlineChecker(DEADLINE));
                     assertThat(bounds.certain().cardinality()).isOne();
                     assertThat(bounds.possible()).isEqualTo(bounds.certain());
 
                     // The evaluator must decide the rows that did not fit into the index.
                     var partial =
-                            new TextLookup(runs.subList(0, 1), match, false)
+                            new IndexPlan.Complement(
+                                            new TextLookup(runs.subList(0, 1), match),
+                                            memtable.size())
                                     .run(memtable.size(), new DeadlineChecker(DEADLINE));
                     assertThat(partial.possible().get(4_999)).isTrue();
                     assertThat(partial.certain().get(4_999)).isFalse();
