@@ -29,6 +29,7 @@ public final class QueryControl implements MemoryHolder {
     private final AtomicLong cpuNanos = new AtomicLong();
     private final String owner;
     private volatile @Nullable LynseError reason;
+    private volatile UnindexedScans scans = UnindexedScans.NONE;
 
     /** Creates the control of a query without an owner. */
     public QueryControl() {
@@ -128,6 +129,18 @@ public final class QueryControl implements MemoryHolder {
     /** Returns the recorded time. Schedulers favor the query that has used the least. */
     public long cpuNanos() {
         return cpuNanos.get();
+    }
+
+    /** Records rows that the query scans for lack of an index, on this process or on a shard. */
+    public void addUnindexedScans(UnindexedScans added) {
+        if (this == NONE) return;
+        synchronized (this) {
+            scans = scans.plus(added);
+        }
+    }
+
+    public UnindexedScans unindexedScans() {
+        return scans;
     }
 
     private synchronized <T> void remove(List<T> list, T element) {

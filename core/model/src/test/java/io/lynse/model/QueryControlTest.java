@@ -9,12 +9,32 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 
 class QueryControlTest {
 
     private static final LynseError REASON = new LynseError.DeadlineExceeded("cancelled");
 
     private final QueryControl control = new QueryControl();
+
+    @Test
+    void sumsScansAndBoundsTheirLabels() {
+        for (int i = 0; i < 20; i++)
+            control.addUnindexedScans(
+                    new UnindexedScans(5, List.of("field:" + i, "bm25:\n" + "x".repeat(500))));
+
+        assertThat(control.unindexedScans().rows()).isEqualTo(100);
+        assertThat(control.unindexedScans().missingIndexes())
+                .hasSize(8)
+                .startsWith("bm25:?" + "x".repeat(74), "field:0");
+    }
+
+    @Test
+    void theSharedControlKeepsNoScans() {
+        QueryControl.NONE.addUnindexedScans(new UnindexedScans(5, List.of("sparse")));
+
+        assertThat(QueryControl.NONE.unindexedScans()).isEqualTo(UnindexedScans.NONE);
+    }
 
     @Test
     void cancellationExpiresTheDeadlineAndThoseDerivedFromIt() {

@@ -63,6 +63,7 @@ public final class IndexMetrics implements MultiCollector {
                         budgets,
                         BudgetUsage::bytesMax),
                 refusals(budgets),
+                unindexedRows(serving.firstEntry().getValue().health().unindexedRows()),
                 gauge(
                         "lynse_index_build_progress",
                         "progress of the running graph build from 0 to 1; 0 if no build is running",
@@ -174,6 +175,14 @@ public final class IndexMetrics implements MultiCollector {
                 (kind, usage) ->
                         out.dataPoint(point(value.applyAsDouble(usage), Labels.of("kind", kind))));
         return out.build();
+    }
+
+    private static CounterSnapshot unindexedRows(long rows) {
+        return CounterSnapshot.builder()
+                .name("lynse_unindexed_rows_scanned")
+                .help("rows of large segments that queries scanned for lack of an index")
+                .dataPoint(CounterDataPointSnapshot.builder().value((double) rows).build())
+                .build();
     }
 
     private static CounterSnapshot refusals(Map<String, BudgetUsage> budgets) {

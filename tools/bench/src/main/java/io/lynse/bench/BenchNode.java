@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
+import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.files.FileTrees;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -133,6 +135,21 @@ final class BenchNode implements AutoCloseable {
             waiting.add(send(entry));
         }
         for (CompletableFuture<ApplyResult> sent : waiting) check(sent.join());
+    }
+
+    /**
+     * Waits for the indexes that earlier queries have requested by scanning the collection twice.
+     *
+     * @throws BenchFailedException if an index cannot be built
+     */
+    void awaitIndexes() {
+        while (true) {
+            IndexState state = engine.indexProgress(COLLECTION);
+            if (state.phase() != IndexState.Phase.BUILDING) return;
+            if (state.problem() != null)
+                throw new BenchFailedException("an index cannot be built: " + state.problem());
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        }
     }
 
     /** Closes the engine cleanly and returns the milliseconds it takes to reopen it. */

@@ -1,6 +1,6 @@
 package io.lynse.bench;
 
-import io.lynse.engine.EngineHealth;
+import io.lynse.engine.index.hnsw.SidecarDirectory;
 import io.lynse.files.FileTrees;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
@@ -25,12 +25,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Benchmarks selective filters and the cost of field indexes, on generated rows. */
 @Command(
@@ -58,9 +59,6 @@ final class FiltersBenchCommand implements Callable<Integer> {
     private static final int WARM_UP_FILTERS = 2_000;
     private static final int MEASURED_FILTERS = 500;
     private static final int UNFILTERED_SEARCHES = 100;
-
-    /** Longer than the write pause after which the engine starts to index fields. */
-    private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -111,13 +109,15 @@ final class FiltersBenchCommand implements Callable<Integer> {
         var results = new LinkedHashMap<String, Double>();
         double ingestSeconds = load(node);
         node.engine().checkpoint();
-        awaitFieldIndexes(node.engine().health());
+        double firstMillis = filteredMillis(node, TENANTS - 1);
+        filteredMillis(node, TENANTS - 2);
+        node.awaitIndexes();
         double indexSeconds = indexCpuSeconds();
         results.put("ingest_s", ingestSeconds);
         results.put("index_cpu_s", indexSeconds);
         results.put("index_cost_percent", 100 * indexSeconds / (ingestSeconds + indexSeconds));
-        results.put("index_mb", node.engine().health().segmentIndexBytes() / 1e6);
-        results.put("first_filter_ms", filteredMillis(node, TENANTS - 1));
+        results.put("index_mb", indexBytes(node) / 1e6);
+        results.put("first_filter_ms", firstMillis);
 
         while (node.engine().scanCost(BenchNode.COLLECTION).waiting() > 0) Thread.sleep(50);
         var unfiltered = new Samples();
@@ -200,12 +200,20 @@ final class FiltersBenchCommand implements Callable<Integer> {
         return millis;
     }
 
-    private static void awaitFieldIndexes(EngineHealth health) throws InterruptedException {
-        long bytes;
-        do {
-            bytes = health.segmentIndexBytes();
-            Thread.sleep(SETTLE_TIME);
-        } while (health.pendingSegmentIndexes() > 0 || health.segmentIndexBytes() != bytes);
+    /** Returns the size of the index files, and of the small segments' indexes on the heap. */
+    private static long indexBytes(BenchNode node) {
+        long heapBytes =
+                Objects.requireNonNull(node.engine().health().indexMemory().get("field_index"))
+                        .bytes();
+        return heapBytes + indexFileBytes(node.directory().toFile());
+    }
+
+    /** Unlike {@link Files#walk}, this tolerates a merge that deletes files. */
+    private static long indexFileBytes(File file) {
+        File[] children = file.listFiles();
+        if (children != null)
+            return Stream.of(children).mapToLong(FiltersBenchCommand::indexFileBytes).sum();
+        return file.getName().endsWith(SidecarDirectory.INDEX_SUFFIX) ? file.length() : 0;
     }
 
     private static double indexCpuSeconds() {

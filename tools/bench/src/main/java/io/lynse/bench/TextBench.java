@@ -117,10 +117,14 @@ final class TextBench implements Callable<Integer> {
         long firstNanos = System.nanoTime();
         search(node, texts.getFirst());
         results.put("first_search_ms", (System.nanoTime() - firstNanos) / 1e6);
+        search(node, texts.getFirst());
+        node.awaitIndexes();
         var millis = new Samples();
         var perSecond = new Samples();
         double scoreSum = 0;
         for (int round = -rounds; round < rounds; round++) {
+            // A first query without terms requests no index.
+            if (round == 0) node.awaitIndexes();
             scoreSum = 0;
             long roundNanos = System.nanoTime();
             for (String text : texts) {

@@ -145,6 +145,11 @@ public final class EngineHealth {
                 resources.segmentIndexes.usage());
     }
 
+    /** Returns the rows that the queries of the whole process have scanned for lack of an index. */
+    public long unindexedRows() {
+        return resources.segmentIndexes.scannedRows();
+    }
+
     /** Returns the off-heap memory used by quantized vectors. */
     public long quantizedBytes() {
         return resources.quantizedVectors.bytes();
@@ -153,17 +158,5 @@ public final class EngineHealth {
     private @Nullable VectorDataset datasetIfOpen() {
         Store store = replica.storeIfOpen();
         return store == null ? null : store.dataset(VectorDataset.class);
-    }
-
-    /** Returns the heap size of the in-memory segment indexes of the whole process. */
-    public long segmentIndexBytes() {
-        return resources.segmentIndexes.bytes();
-    }
-
-    /**
-     * Returns the number of segment indexes that the process has yet to build in the background.
-     */
-    public int pendingSegmentIndexes() {
-        return resources.segmentIndexes.pending();
     }
 }

@@ -1,5 +1,7 @@
 package io.lynse.http.running;
 
+import io.lynse.model.UnindexedScans;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,13 @@ record SlowQueryLog(Duration threshold) {
         event = addIfPresent(event, "database", details.database());
         event = addIfPresent(event, "collection", details.collection());
         event = addIfPresent(event, "k", details.k());
+        UnindexedScans scans = query.control().unindexedScans();
+        if (!scans.isEmpty()) {
+            event =
+                    event.addKeyValue("unindexed_rows", scans.rows())
+                            .addKeyValue(
+                                    "missing_indexes", String.join(",", scans.missingIndexes()));
+        }
         addIfPresent(event, "query", details.text())
                 .addKeyValue("millis", age.toMillis())
                 .addKeyValue("query_id", query.id())

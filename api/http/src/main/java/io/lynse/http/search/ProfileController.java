@@ -20,6 +20,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
+import io.lynse.model.UnindexedScans;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.page.RowScope;
@@ -85,6 +86,7 @@ final class ProfileController {
                                                 .search(name, query, memory, readContext, deadline))
                         .hits();
         long searchNanos = System.nanoTime() - start;
+        UnindexedScans scans = deadline.control().unindexedScans();
         Hits hits = window.apply(found, memory);
         RowCounts counts =
                 readContext.coverage().missing().isEmpty()
@@ -103,6 +105,10 @@ final class ProfileController {
         profile.put("filter_expression", where == null ? null : where.text());
         profile.put("filter_matches", counts.matches());
         profile.put("scanned_vectors", usesAnnIndex(mode) ? null : counts.candidates());
+        if (!scans.isEmpty()) {
+            profile.put("unindexed_rows", scans.rows());
+            profile.put("missing_indexes", scans.missingIndexes());
+        }
         profile.put("result_count", hits.size());
         profile.put("filter_us", counts.filterNanos() / 1000);
         profile.put("search_us", searchNanos / 1000);

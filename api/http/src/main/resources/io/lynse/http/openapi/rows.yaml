@@ -134,7 +134,7 @@ Search:
         <<: *ranked
         profile:
           {index_path: string, total_vectors: integer|null, result_count: integer, filter_expression: string|null, filter_matches: integer|null,
-           scanned_vectors: integer|null, filter_us: integer, search_us: integer, total_us: integer}
+           scanned_vectors: integer|null, unindexed_rows~: integer, missing_indexes~: [string], filter_us: integer, search_us: integer, total_us: integer}
     POST /bm25_search: {summary: Search text with BM25, alias: /text_search, body: {<<: *topK, text: *text, text_fields~: *textFields}, params: *ranked}
     POST /sparse_search:
       summary: Search sparse vectors by inner product

@@ -9,6 +9,7 @@ import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.Deadline;
+import io.lynse.model.UnindexedScans;
 
 import org.apache.lucene.index.IndexReader.CacheHelper;
 import org.apache.lucene.index.LeafReader;
@@ -212,8 +213,23 @@ public final class SegmentIndexCache implements AutoCloseable {
         if (missing.isEmpty() || rows < SCAN_ROWS_MIN) return;
         StoredIndexSource stored = StoredIndexSource.of(segment, missing.getFirst());
         if (stored == null) return;
-        scannedRows.add(rows);
+        reportScan(rows, missing.stream().map(SegmentIndexKey::label).toList(), deadline);
         for (SegmentIndexKey<?> key : missing) stored.recordScan(key, rows);
+    }
+
+    /**
+     * Records that a query reads rows of a large segment for a condition that no index can answer.
+     */
+    public void recordUnindexableScan(SegmentView segment, int rows, Deadline deadline) {
+        if (rows < SCAN_ROWS_MIN) return;
+        StoredIndexSource stored = StoredIndexSource.of(segment);
+        if (stored != null && stored.isLarge(segment.reader()))
+            reportScan(rows, List.of(UnindexedScans.UNINDEXABLE), deadline);
+    }
+
+    private void reportScan(int rows, List<String> labels, Deadline deadline) {
+        scannedRows.add(rows);
+        deadline.control().addUnindexedScans(new UnindexedScans(rows, labels));
     }
 
     /** Returns the number of rows that queries have read for lack of an index. */

@@ -25,6 +25,11 @@ public interface SegmentIndexKey<T extends Accountable> {
      */
     @Nullable T build(SegmentView segment, BuildMemory memory) throws IOException;
 
+    /** Names the index for operators. The label contains no value from a row or a query. */
+    default String label() {
+        return getClass().getSimpleName();
+    }
+
     /** Returns the heap size of the parameters that a request supplied and this key retains. */
     default long parameterBytes() {
         return 0;

@@ -17,15 +17,22 @@ public interface StoredIndexSource {
 
     /** Returns the source, or null if this index of the segment belongs on the heap. */
     static @Nullable StoredIndexSource of(SegmentView segment, SegmentIndexKey<?> key) {
+        StoredIndexSource source = of(segment);
+        return source != null && source.stores(segment.reader(), key) ? source : null;
+    }
+
+    /** Returns the source of the segment's collection, or null if the collection has none. */
+    static @Nullable StoredIndexSource of(SegmentView segment) {
         if (!(segment.reader() instanceof SegmentReader reader)) return null;
         for (Directory layer = reader.directory();
                 layer instanceof FilterDirectory filter;
                 layer = filter.getDelegate()) {
-            if (layer instanceof StoredIndexSource source)
-                return source.stores(reader, key) ? source : null;
+            if (layer instanceof StoredIndexSource source) return source;
         }
         return null;
     }
+
+    boolean isLarge(LeafReader segment);
 
     boolean stores(LeafReader segment, SegmentIndexKey<?> key);
 

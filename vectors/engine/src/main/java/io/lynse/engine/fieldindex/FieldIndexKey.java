@@ -22,6 +22,11 @@ public record FieldIndexKey(FieldPath path) implements PostingsKey<FieldIndex> {
     }
 
     @Override
+    public String label() {
+        return KIND + ":" + String.join(".", path.keys());
+    }
+
+    @Override
     public List<String> definition() {
         return Stream.concat(Stream.of(KIND), path.keys().stream()).toList();
     }

@@ -76,6 +76,8 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
         if (evaluatedRows == 0) return matches;
         cache.recordScan(
                 segment, missing.stream().limit(BUILDS_MAX).toList(), evaluatedRows, deadline);
+        if (missing.isEmpty() && isScan(plan))
+            cache.recordUnindexableScan(segment, evaluatedRows, deadline);
 
         Filter.Matcher matcher = filter.matcher(deadline);
         PartRows rows = segment.rows();
@@ -97,6 +99,18 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
     /** Returns the number of rows whose fields {@link #matches} has read. */
     int evaluatedRows() {
         return evaluatedRows;
+    }
+
+    /** Returns false if the evaluator only rechecks the candidates of an index. */
+    private static boolean isScan(IndexPlan plan) {
+        return switch (plan) {
+            case IndexPlan.Unindexed _ -> true;
+            case IndexPlan.Complement complement -> isScan(complement.excluded());
+            case IndexPlan.Difference difference -> isScan(difference.included());
+            case IndexPlan.Intersection all -> all.plans().stream().allMatch(SegmentFilter::isScan);
+            case IndexPlan.Union any -> any.plans().stream().anyMatch(SegmentFilter::isScan);
+            default -> false;
+        };
     }
 
     private void buildMissingIndexes() {

@@ -108,6 +108,11 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     }
 
     @Override
+    public boolean isLarge(LeafReader segment) {
+        return filesOf(segment).isLarge();
+    }
+
+    @Override
     public boolean stores(LeafReader segment, SegmentIndexKey<?> key) {
         return key instanceof PostingsKey && filesOf(segment).isLarge();
     }

@@ -28,6 +28,12 @@ public interface PostingsKey<T extends Accountable> extends SegmentIndexKey<T> {
     /** Returns the kind and the parameters, from which an equal key can be created. */
     List<String> definition();
 
+    /** Returns the kind and the first parameter, which is usually the field. */
+    @Override
+    default String label() {
+        return String.join(":", definition().stream().limit(2).toList());
+    }
+
     /** Returns whether each posting has a value. */
     default boolean hasValues() {
         return false;

@@ -49,6 +49,11 @@ public record TextIndexKey(List<String> fields, Language language)
     }
 
     @Override
+    public String label() {
+        return fields.isEmpty() ? KIND : KIND + ":" + String.join("+", fields);
+    }
+
+    @Override
     public List<String> definition() {
         return Stream.concat(Stream.of(KIND, language.label()), fields.stream()).toList();
     }
