@@ -35,6 +35,11 @@ public record VectorPresenceKey(boolean sparse, @Nullable String name)
     }
 
     @Override
+    public String label() {
+        return name == null ? KIND : KIND + ":" + name;
+    }
+
+    @Override
     public List<String> definition() {
         return name == null
                 ? List.of(KIND, String.valueOf(sparse))
