@@ -3,6 +3,7 @@ package io.lynse.engine;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.multivector.MaxSimCandidates;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.score.CandidateSource;
 import io.lynse.engine.score.FormulaRowScorer;
@@ -100,7 +101,6 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
         var timer = new WorkTimer(deadline);
         try (RequestMemory scratch = memory.sibling();
                 Arena arena = Arena.ofConfined()) {
-            CandidateSource source = CandidateSource.SCAN;
             RowScorer scorer =
                     switch (request.scorer()) {
                         case Scorer.Shuffle shuffle -> RowScorer.of(shuffle);
@@ -126,6 +126,9 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
                 Hits best = ScoreSearch.run(rows, withoutFields, scorer, sparse, timer, scratch);
                 if (sparse.isComplete(best)) request = request.among(Candidates.of(best.ids()));
             }
+            CandidateSource source =
+                    MaxSimCandidates.select(
+                            rows, request, scorer, resources.segmentIndexes, scratch, deadline);
             return ScoreSearch.run(rows, request, scorer, source, timer, memory);
         }
     }

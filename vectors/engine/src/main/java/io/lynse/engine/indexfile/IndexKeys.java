@@ -7,6 +7,7 @@ import io.lynse.engine.fieldindex.ValueIndexKey;
 import io.lynse.engine.fieldindex.VectorPresenceKey;
 import io.lynse.engine.filter.MatchIndexKey;
 import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.multivector.MultivectorIndexKey;
 import io.lynse.engine.postings.PostingsKey;
 import io.lynse.engine.read.StampIndex;
 import io.lynse.engine.sparse.SparseIndexKey;
@@ -43,6 +44,7 @@ public final class IndexKeys {
             case TextIndexKey.KIND -> TextIndexKey.parse(parameters);
             case SparseIndexKey.KIND ->
                     SparseIndexKey.of(parameters.isEmpty() ? null : parameters.getFirst());
+            case MultivectorIndexKey.KIND -> MultivectorIndexKey.parse(parameters);
             case StampIndex.KIND -> StampIndex.KEY;
             default ->
                     throw new IllegalArgumentException(

@@ -9,8 +9,10 @@ import java.util.SplittableRandom;
  * <p>Each round flips random signs, applies a Walsh-Hadamard transform to the first or the last 2^n
  * components, and then mixes the two halves. The last step connects the two ranges when the
  * dimension is not a power of two.
+ *
+ * <p>The files of multivector indexes depend on the exact result.
  */
-final class RandomRotation {
+public final class RandomRotation {
 
     private static final int ROUNDS = 4;
     private static final long SEED = 0x707A7E;
@@ -21,7 +23,7 @@ final class RandomRotation {
     /**
      * @param dimension a multiple of 4
      */
-    RandomRotation(int dimension) {
+    public RandomRotation(int dimension) {
         var random = new SplittableRandom(SEED);
         signs = new float[ROUNDS][dimension];
         for (float[] round : signs) {
@@ -30,7 +32,7 @@ final class RandomRotation {
     }
 
     /** Rotates the vector in place. */
-    void apply(float[] vector) {
+    public void apply(float[] vector) {
         int width = Integer.highestOneBit(vector.length);
         for (int round = 0; round < ROUNDS; round++) {
             float[] flips = signs[round];
