@@ -10,7 +10,7 @@ import io.lynse.memory.MemoryUse;
  * @param graphBuildBytes the off-heap limit for the codes of one graph build. A larger collection
  *     gets several graphs.
  * @param codeIndexBytes the heap limit for code indexes and the graphs of named fields
- * @param segmentIndexBytes the heap limit for field, text and sparse indexes
+ * @param segmentIndexBytes the heap limit for the indexes of small segments and for named fields
  */
 public record IndexMemory(
         long graphBytes, long graphBuildBytes, long codeIndexBytes, long segmentIndexBytes) {

@@ -171,8 +171,9 @@ public record ShardSettings(
                         min = 0,
                         defaultText = "an eighth of the heap",
                         help =
-                                "Heap for field, text and sparse indexes. Together with the code"
-                                        + " indexes, at most half of the heap.")
+                                "Heap for the indexes of small segments and for named vector"
+                                    + " fields. Together with the code indexes, at most half of the"
+                                    + " heap.")
                 @Nullable DataSize fieldIndexMemory) {
 
     public ShardSettings {

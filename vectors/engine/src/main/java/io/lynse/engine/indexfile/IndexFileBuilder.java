@@ -7,6 +7,7 @@ import io.lynse.engine.postings.IndexMerger;
 import io.lynse.engine.postings.IndexRun;
 import io.lynse.engine.postings.InvertedIndexBuilder;
 import io.lynse.engine.postings.PostingsKey;
+import io.lynse.files.DurableFiles;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
@@ -31,6 +32,11 @@ final class IndexFileBuilder implements AutoCloseable {
 
     /** A run may reach this size even if other uses need the memory. */
     private static final long RUN_BYTES_MIN = 1 << 20;
+
+    /**
+     * Only an fsync reports a failed writeback. It would slow down the small files of each flush.
+     */
+    private static final long FSYNC_BYTES_MIN = 16 << 20;
 
     /** Limits the mappings of one build. */
     private static final int RUNS_MAX = 512;
@@ -92,7 +98,14 @@ final class IndexFileBuilder implements AutoCloseable {
     IndexFile finish() throws IOException {
         if (current != null) runs.add(new IndexRun(current.build(), null));
         current = null;
-        return write(runs, "");
+        IndexFile file = write(runs, "");
+        try {
+            if (Files.size(files.path(key)) >= FSYNC_BYTES_MIN) DurableFiles.fsync(files.path(key));
+            return file;
+        } catch (IOException failure) {
+            file.close();
+            throw failure;
+        }
     }
 
     private void spill() throws IOException {

@@ -13,6 +13,7 @@ import org.apache.lucene.util.Version;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.lang.ref.Cleaner;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +25,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
  * The index files of one segment, named {@code SEGMENT.DIGEST.index} after the digest of their
- * definition. They stay mapped until the segment closes. Thread-safe.
+ * definition. They are unmapped when the segment closes, at the latest. Thread-safe.
  */
 final class SegmentIndexFiles {
 
@@ -53,7 +55,7 @@ final class SegmentIndexFiles {
     private final Map<PostingsKey<?>, OpenIndex> ready = new ConcurrentHashMap<>();
 
     /** Includes the files that are no longer ready, because a read may still use them. */
-    private final Queue<IndexFile> mapped = new ConcurrentLinkedQueue<>();
+    private final Queue<Cleaner.Cleanable> mapped = new ConcurrentLinkedQueue<>();
 
     SegmentIndexFiles(Path directory, SegmentInfo segment) {
         this.directory = directory;
@@ -113,18 +115,23 @@ final class SegmentIndexFiles {
 
     /** Makes a file ready, and takes ownership of it. The segment must be open. */
     void add(PostingsKey<?> key, IndexFile file) {
-        mapped.add(file);
+        mapped.add(file.mapping());
         ready.put(key, new OpenIndex(file, key.open(file)));
     }
 
-    /** Verifies a file of an earlier process, makes it ready, and returns its key. */
-    PostingsKey<?> load(Path path, LongConsumer progress) throws IOException {
+    /**
+     * Verifies a file of an earlier process, and makes it ready.
+     *
+     * @param onKey receives the key if it is readable, even if the file must be built again
+     */
+    void load(Path path, LongConsumer progress, Consumer<PostingsKey<?>> onKey) throws IOException {
         IndexFile.verify(path, progress);
         IndexFile file = IndexFile.map(path);
         PostingsKey<?> key;
         try {
             List<String> label = file.label();
             key = IndexKeys.parse(label.subList(1, label.size()));
+            onKey.accept(key);
             if (!label.equals(label(key)) || !path.equals(path(key)))
                 throw new CorruptIndexException(
                         "the file is of another segment, index or platform", path.toString());
@@ -133,7 +140,6 @@ final class SegmentIndexFiles {
             throw unusable;
         }
         add(key, file);
-        return key;
     }
 
     /** Stops using a file. Returns false if it was no longer in use. */
@@ -148,6 +154,6 @@ final class SegmentIndexFiles {
 
     void close() {
         ready.clear();
-        mapped.forEach(IndexFile::close);
+        mapped.forEach(Cleaner.Cleanable::clean);
     }
 }

@@ -59,6 +59,9 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
+    private static final int PAUSE_FACTOR = 4;
+    private static final Duration VERIFICATION_INTERVAL_MIN = Duration.ofMinutes(5);
+
     /** Wanted keys stay on the heap outside any budget. A declared index has no such limit. */
     private static final long UNDECLARED_KEY_BYTES_MAX = 256 << 10;
 
@@ -71,7 +74,8 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     private final WantedIndexes<PostingsKey<?>> wanted = new WantedIndexes<>();
     private final Map<Object, SegmentIndexFiles> byCore = new ConcurrentHashMap<>();
     private final AtomicBoolean isBuildQueued = new AtomicBoolean();
-    private final AtomicBoolean isVerificationQueued = new AtomicBoolean();
+    private final AtomicBoolean isRecentlyVerified = new AtomicBoolean();
+    private final AtomicBoolean hadCorruption = new AtomicBoolean();
     private final LongAdder analyzedRows = new LongAdder();
 
     /** Held by a background task, so that closing can wait for it. */
@@ -80,6 +84,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     private int failures; // Only the background build uses it.
     private volatile List<LargeSegment> published = List.of();
     private volatile IndexState.@Nullable Problem problem;
+    private volatile List<String> namesToLoad = List.of();
     private volatile boolean isLoaded;
     private volatile boolean isStopped;
 
@@ -92,13 +97,13 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     /** Starts to load the files of a collection that has just been opened. */
     public void start(DirectoryReader reader) throws IOException {
         onPublished(reader);
-        List<LargeSegment> segments = published;
-        for (LargeSegment segment : segments) wantSparseVectors(segment.reader);
+        for (LargeSegment segment : published) wantSparseVectors(segment.reader);
         List<String> names = sidecars.listIndexFiles();
         if (names.isEmpty()) {
             finishLoading();
         } else {
-            resources.loads().execute(() -> runExclusively(() -> load(segments, names)));
+            namesToLoad = names;
+            resources.loads().execute(() -> runExclusively(this::load));
         }
     }
 
@@ -145,6 +150,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
 
     /** Indexes the segment that a merge is about to publish. */
     public void prepareMerged(LeafReader segment, TrackedMerge merge) {
+        load(); // Otherwise the files of the sources would be lost.
         try (var checkpoint = new BuildCheckpoint(() -> isStopped || merge.isAborted())) {
             prepare(segment, merge.sourcesOf(segment), checkpoint);
         }
@@ -197,15 +203,9 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
 
     /** Verifies the files soon, because a read has failed unexpectedly. Does not block. */
     public void requestVerification() {
-        if (published.isEmpty() || !isVerificationQueued.compareAndSet(false, true)) return;
-        resources
-                .builds()
-                .schedule(
-                        () -> {
-                            isVerificationQueued.set(false);
-                            verify(_ -> true);
-                        },
-                        BACKOFF.min());
+        if (published.isEmpty() || !isRecentlyVerified.compareAndSet(false, true)) return;
+        resources.builds().execute(() -> verify(_ -> true));
+        resources.builds().schedule(() -> isRecentlyVerified.set(false), VERIFICATION_INTERVAL_MIN);
     }
 
     /** Cancels all work, and waits for the background task. Running reads keep their files. */
@@ -268,10 +268,11 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         }
     }
 
-    private void load(List<LargeSegment> segments, List<String> names) {
+    private synchronized void load() {
+        if (isLoaded) return;
         try {
-            for (LargeSegment segment : segments) {
-                for (String name : names) {
+            for (LargeSegment segment : published) {
+                for (String name : namesToLoad) {
                     if (segment.files.owns(name))
                         withSegment(
                                 segment.files,
@@ -285,10 +286,12 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
 
     private void load(SegmentIndexFiles files, Path path) {
         try {
-            wanted.restore(
-                    files.load(path, _ -> BuildCheckpoint.cancelIf(isStopped)), System.nanoTime());
+            files.load(
+                    path,
+                    _ -> BuildCheckpoint.cancelIf(isStopped),
+                    key -> wanted.restore(key, System.nanoTime()));
         } catch (IOException | RuntimeException | InternalError unusable) {
-            if (isStopped) return;
+            if (isStopped || Shortage.anyIsCauseOf(unusable)) return;
             IOUtils.deleteFilesIgnoringExceptions(path);
             log.atInfo()
                     .addKeyValue("path", path)
@@ -319,6 +322,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                         .addKeyValue("reason", unusable.toString())
                         .log("index file is unusable; building it again");
                 resources.onCorruption().run();
+                hadCorruption.set(true);
                 requestBuild(Duration.ZERO);
             }
             return null;
@@ -346,6 +350,8 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         deleteUnwanted();
         List<MissingIndex> missing = missing();
         if (missing.isEmpty()) {
+            // A query that was running at the time may have cached its result since.
+            if (hadCorruption.getAndSet(false)) resources.onCorruption().run();
             failures = 0;
             problem = null;
             return;
@@ -353,6 +359,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         // An index that always fails must not block the others.
         MissingIndex next = missing.get(failures % missing.size());
         SegmentIndexFiles files = next.segment.files;
+        long startNanos = System.nanoTime();
         try (var checkpoint =
                 new BuildCheckpoint(() -> isStopped || publishedReader(files) == null)) {
             withSegment(files, reader -> build(reader, next.key, List.of(), checkpoint));
@@ -360,7 +367,9 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         boolean isReplaced = publishedReader(files) == null;
         if (isReplaced) files.delete(next.key);
         boolean failed = !isReplaced && files.find(next.key) == null;
-        requestBuild(failed ? BACKOFF.afterFailures(++failures) : Duration.ZERO);
+        // A long build that fails near its end must not occupy a core.
+        Duration pause = Duration.ofNanos(PAUSE_FACTOR * (System.nanoTime() - startNanos));
+        requestBuild(failed ? BACKOFF.afterFailures(++failures).plus(pause) : Duration.ZERO);
     }
 
     private void deleteUnwanted() {

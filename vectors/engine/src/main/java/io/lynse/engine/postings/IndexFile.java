@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -21,8 +23,9 @@ import java.util.function.LongConsumer;
 import java.util.zip.CRC32;
 
 /**
- * An inverted index in a mapped file. The file is not fsynced: it is verified before its first use
- * in a later process, and can be built again from the rows. All numbers are little-endian.
+ * An inverted index in a mapped file. The file need not survive a crash: it is verified before its
+ * first use in a later process, and can be built again from the rows. All numbers are
+ * little-endian.
  *
  * <pre>
  * postings  for each: the row (int), and the value (float) if the stride is 2
@@ -41,6 +44,7 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
     static final int TABLE_ENTRY_BYTES = 2 * Long.BYTES;
 
     private static final int TRAILER_BYTES = 2 * Long.BYTES + 5 * Integer.BYTES;
+    private static final Cleaner CLEANER = Cleaner.create();
     private static final int READ_BYTES = 64 << 10;
     private static final ValueLayout.OfInt INT =
             ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -64,14 +68,14 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
         }
     }
 
-    private final Arena arena;
+    private final Cleaner.Cleanable mapping;
     private final MemorySegment file;
     private final long termsOffset;
     private final long tableOffset;
 
     private IndexFile(Arena arena, MemorySegment file, Trailer trailer) {
         super(0, trailer.rows, trailer.terms, trailer.stride);
-        this.arena = arena;
+        mapping = CLEANER.register(this, arena::close);
         this.file = file;
         termsOffset = trailer.postings * trailer.stride * Integer.BYTES;
         tableOffset = termsOffset + trailer.termBytes;
@@ -151,13 +155,19 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
         return label;
     }
 
-    public long fileBytes() {
-        return file.byteSize();
+    /**
+     * Returns the action of {@link #close}, which does not keep this object reachable. It also runs
+     * once the object is unreachable, which frees a deleted file after its last read.
+     */
+    public Cleaner.Cleanable mapping() {
+        return mapping;
     }
 
     @Override
     public long start(int term) {
-        return file.get(LONG, tableEntry(term) + Long.BYTES);
+        long start = file.get(LONG, tableEntry(term) + Long.BYTES);
+        Reference.reachabilityFence(this);
+        return start;
     }
 
     @Override
@@ -170,6 +180,7 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
         buffer.setLength(length);
         MemorySegment.copy(
                 file, ValueLayout.JAVA_BYTE, termsOffset + from, buffer.bytes(), 0, length);
+        Reference.reachabilityFence(this);
         return buffer.get();
     }
 
@@ -184,12 +195,15 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
 
     @Override
     int postingInt(long offset) {
-        return file.get(INT, offset * Integer.BYTES);
+        int value = file.get(INT, offset * Integer.BYTES);
+        Reference.reachabilityFence(this);
+        return value;
     }
 
     @Override
     void read(long position, int count, int[] into) {
         MemorySegment.copy(file, INT, position * stride * Integer.BYTES, into, 0, count * stride);
+        Reference.reachabilityFence(this);
     }
 
     @Override
@@ -200,6 +214,6 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
     /** Unmaps the file. No read may use it any more. */
     @Override
     public void close() {
-        arena.close();
+        mapping.clean();
     }
 }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.engine.indexfile;
+
+import org.jspecify.annotations.NullMarked;
