@@ -178,6 +178,19 @@ class IndexFilesIT {
     }
 
     @Test
+    void aFewLargeRowsGetAnIndexToo() throws IOException {
+        Fields large = Fields.of(Map.of("n", 1, "text", "word ".repeat(250_000)));
+        test.add(id, Ids.range(0, 1), List.of(large), new float[] {1});
+        test.engine().flush();
+
+        count("n = 1");
+        count("n = 2");
+
+        await().until(indexes()::isComplete);
+        assertThat(indexFiles()).hasSize(1);
+    }
+
+    @Test
     void removingADeclarationDeletesItsFiles() throws IOException {
         indexes().declare(KEYS);
         writeSegments(1);

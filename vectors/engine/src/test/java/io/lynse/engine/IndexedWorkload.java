@@ -132,7 +132,7 @@ final class IndexedWorkload {
                         "is_empty('meta.tags')",
                         "any_geo_radius('place', 50, 10, 200000)",
                         "any_datetime('at', '>=', '2020-01-01')",
-                        "text_match('text', 'all', 'w0 " + word(random) + "')")) {
+                        "any_text('text', 'all', 'w0 " + word(random) + "')")) {
             Condition where = filter.isEmpty() ? null : new Condition(filter);
             var scope = new RowScope(where, RowScope.Tombstones.EXCLUDE);
             var order =

@@ -210,7 +210,7 @@ public final class SegmentIndexCache implements AutoCloseable {
     /** Records that a query reads rows of a large segment, because the segment lacks indexes. */
     public void recordScan(
             SegmentView segment, List<SegmentIndexKey<?>> missing, int rows, Deadline deadline) {
-        if (missing.isEmpty() || rows < SCAN_ROWS_MIN) return;
+        if (missing.isEmpty() || !isScan(segment, rows)) return;
         StoredIndexSource stored = StoredIndexSource.of(segment, missing.getFirst());
         if (stored == null) return;
         reportScan(rows, missing.stream().map(SegmentIndexKey::label).toList(), deadline);
@@ -221,10 +221,15 @@ public final class SegmentIndexCache implements AutoCloseable {
      * Records that a query reads rows of a large segment for a condition that no index can answer.
      */
     public void recordUnindexableScan(SegmentView segment, int rows, Deadline deadline) {
-        if (rows < SCAN_ROWS_MIN) return;
+        if (!isScan(segment, rows)) return;
         StoredIndexSource stored = StoredIndexSource.of(segment);
         if (stored != null && stored.isLarge(segment.reader()))
             reportScan(rows, List.of(UnindexedScans.UNINDEXABLE), deadline);
+    }
+
+    /** A large segment can consist of a few large rows. */
+    private static boolean isScan(SegmentView segment, int rows) {
+        return rows >= SCAN_ROWS_MIN || rows > segment.size() / 2;
     }
 
     private void reportScan(int rows, List<String> labels, Deadline deadline) {
