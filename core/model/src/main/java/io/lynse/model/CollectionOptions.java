@@ -71,7 +71,9 @@ public final class CollectionOptions {
 
     /** Returns whether an export keeps the property. */
     public static boolean isExported(String property) {
-        return NAMES.contains(property) || property.equals(CollectionProperties.AUTO_COMPACT);
+        return NAMES.contains(property)
+                || property.equals(CollectionProperties.AUTO_COMPACT)
+                || IndexProperties.isNative(property);
     }
 
     /**
@@ -121,7 +123,7 @@ public final class CollectionOptions {
                     if (NAMES.contains(key) || key.equals(CollectionProperties.EXPIRY_HOLD)) return;
                     // The Qdrant-compatible API keeps its settings in these properties.
                     if (key.startsWith("qdrant.")) return;
-                    if (IndexProperties.isDeclaration(key)) return;
+                    if (IndexProperties.isNative(key)) return;
                     if (!LIFETIME_NAME.matcher(key).find() && !isDuration(value)) return;
                     throw new LynseException(
                             LynseError.invalid(

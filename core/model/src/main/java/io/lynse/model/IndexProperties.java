@@ -20,12 +20,14 @@ public final class IndexProperties {
     public static final String QDRANT_INDEX = "qdrant.index.";
     public static final String QDRANT_SPARSE = "qdrant.sparse.";
 
-    private static final List<String> PREFIXES = List.of(FIELD, BM25, QDRANT_INDEX, QDRANT_SPARSE);
-
     private IndexProperties() {}
 
-    static boolean isDeclaration(String key) {
-        return PREFIXES.stream().anyMatch(key::startsWith);
+    static boolean isNative(String key) {
+        return key.startsWith(FIELD) || key.startsWith(BM25);
+    }
+
+    private static boolean isDeclaration(String key) {
+        return isNative(key) || key.startsWith(QDRANT_INDEX) || key.startsWith(QDRANT_SPARSE);
     }
 
     /** Returns the properties on which the declared indexes depend. */

@@ -27,10 +27,9 @@ public final class QdrantIndexDecoder implements IndexDeclaration.Decoder {
             case Float -> field(path, Use.VALUES, Use.NUMBER_ORDER);
             case Datetime -> field(path, Use.TIMES, Use.TIME_ORDER);
             case Geo -> field(path, Use.GEO);
-            // The values give the number of points in the description of a collection.
+
             case Text ->
                     List.of(
-                            new IndexDeclaration.Field(path, Use.VALUES),
                             new IndexDeclaration.Text(
                                     path,
                                     TextIndexes.analysis(index.getParams().getTextIndexParams())
