@@ -35,9 +35,16 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 
 /** Implements {@link Engine#score}: checks a scorer against its collection, and runs it. */
 record CollectionScorer(ViewRunner views, OpenCollections collections, EngineResources resources) {
+
+    /** Comparing this many vector components takes about 0.1 ms. */
+    private static final long SHORT_COMPONENTS = 1 << 17;
+
+    /** Finding a candidate by its id takes about as long as comparing this many components. */
+    private static final long LOOKUP_COMPONENTS = 1 << 10;
 
     Hits score(CollectionId id, ScoreRequest request, RequestMemory memory, Deadline deadline) {
         return views.withView(
@@ -45,12 +52,7 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
                 (_, view) -> {
                     FilteredRows rows = views.scope(view, request.where(), memory, deadline);
                     ProbeSearch.Scoring scoring =
-                            (each, charged) ->
-                                    views.runOnPool(
-                                            view,
-                                            charged,
-                                            deadline,
-                                            () -> score(id, rows, each, charged, deadline));
+                            (each, charged) -> run(id, rows, each, charged, deadline);
                     if (request.allowsApproximation()
                             && request.scorer() instanceof VectorScorer vectors) {
                         VectorField field = definition(id, vectors.definedField());
@@ -66,6 +68,30 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
                     }
                     return scoring.score(request, memory);
                 });
+    }
+
+    /** Scores a few candidates on the calling thread, which saves two context switches. */
+    private Hits run(
+            CollectionId id,
+            FilteredRows rows,
+            ScoreRequest request,
+            RequestMemory memory,
+            Deadline deadline) {
+        Callable<Hits> task =
+                () -> rows.view().runRetained(() -> score(id, rows, request, memory, deadline));
+        return isShort(request)
+                ? resources.searchPool.invokeShort(memory, deadline, task)
+                : resources.searchPool.invoke(memory, deadline, task);
+    }
+
+    private static boolean isShort(ScoreRequest request) {
+        if (request.candidates() instanceof Candidates candidates
+                && request.scorer() instanceof VectorScorer scorer
+                && scorer.vectors().getFirst() instanceof QueryVector.Dense) {
+            long perRow = LOOKUP_COMPONENTS + (long) scorer.vectors().size() * scorer.dimension();
+            return candidates.ids().size() * perRow <= SHORT_COMPONENTS;
+        }
+        return false;
     }
 
     private Hits nearest(
