@@ -19,6 +19,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
+import io.lynse.model.field.Fields;
 import io.lynse.model.page.RowScope;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.log.LogSettings;
