@@ -619,6 +619,11 @@ public final class Engine implements AutoCloseable {
         return dataset().reads.scanCost(id);
     }
 
+    /** See {@link io.lynse.engine.memtable.ReadView#segmentReads}. */
+    public long segmentReads(CollectionId id) {
+        return dataset().views.withView(id, (_, view) -> view.segmentReads());
+    }
+
     /**
      * Returns the current state of the collection's index.
      *

@@ -14,6 +14,7 @@ import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * One segment of a Lucene reader, without any memtable changes applied. Every document has a
@@ -29,6 +30,7 @@ public final class LuceneSegment {
     private final @Nullable FixedBitSet withMainVector;
     private final MappedVectors vectors;
     private final SegmentNorms norms;
+    private final LongAdder reads;
 
     private LuceneSegment(
             LeafReader reader,
@@ -36,7 +38,8 @@ public final class LuceneSegment {
             @Nullable FixedBitSet tombstones,
             @Nullable FixedBitSet withMainVector,
             MappedVectors vectors,
-            SegmentNorms norms) {
+            SegmentNorms norms,
+            LongAdder reads) {
         this.reader = reader;
         this.stored = stored;
         this.tombstones = tombstones;
@@ -44,13 +47,18 @@ public final class LuceneSegment {
         this.withMainVector = withMainVector;
         this.vectors = vectors;
         this.norms = norms;
+        this.reads = reads;
     }
 
     /**
      * @param norms the norms from an earlier reader of the same segment, or null if there is none
      */
     static LuceneSegment of(
-            LeafReader reader, int dimension, ElementType elements, @Nullable SegmentNorms norms)
+            LeafReader reader,
+            int dimension,
+            ElementType elements,
+            @Nullable SegmentNorms norms,
+            LongAdder reads)
             throws IOException {
         FloatVectorValues values = reader.getFloatVectorValues(RowDocument.VECTOR);
         if (values == null || values.size() != reader.maxDoc() || values.dimension() != dimension) {
@@ -72,7 +80,8 @@ public final class LuceneSegment {
                 tombstones(reader),
                 withMainVector(reader),
                 mapped,
-                norms == null ? new SegmentNorms() : norms);
+                norms == null ? new SegmentNorms() : norms,
+                reads);
     }
 
     public LeafReader reader() {
@@ -105,7 +114,11 @@ public final class LuceneSegment {
 
     /** Returns a new row reader, for use by one thread. */
     public PartRows rows() {
-        return PartRows.of(reader);
+        return new SegmentRows(reader, reads);
+    }
+
+    void countReads(int rows) {
+        reads.add(rows);
     }
 
     FixedBitSet copyLiveRows() {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
@@ -21,7 +22,7 @@ public interface PartRows extends VectorRows {
 
     /** Returns a reader for the rows of a segment, which need not be in a view. */
     static PartRows of(LeafReader segment) {
-        return new SegmentRows(segment);
+        return new SegmentRows(segment, new LongAdder());
     }
 
     /** Returns the row's fields as an LDBF1 object. The caller must not modify the array. */

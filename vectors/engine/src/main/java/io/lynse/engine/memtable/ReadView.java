@@ -129,6 +129,15 @@ public final class ReadView implements Closeable {
         if (active != null) active.rows().table().scanned((long) queries * active.rows().vectors());
     }
 
+    /**
+     * Returns about how many values of rows, such as ids, fields and vectors, have been read from
+     * the segments of all views since the collection was opened. Postings, graph nodes, merges and
+     * builds of index files do not count.
+     */
+    public long segmentReads() {
+        return layers.segments().reads();
+    }
+
     Layers layers() {
         return layers;
     }

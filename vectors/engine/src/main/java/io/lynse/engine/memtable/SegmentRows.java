@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Reads individual rows of one segment. Ascending document order is fastest, because Lucene's doc
@@ -25,7 +26,14 @@ import java.util.Map;
  */
 final class SegmentRows implements PartRows {
 
+    /**
+     * After this many reads, they are counted in batches, so that counting does not slow a scan.
+     */
+    private static final int READS_PER_BATCH = 32;
+
     private final LeafReader reader;
+    private final LongAdder sharedReads;
+    private long reads;
     private @Nullable BinaryDocValues keys;
     private @Nullable BinaryDocValues fields;
     private @Nullable BinaryDocValues attachments;
@@ -35,8 +43,9 @@ final class SegmentRows implements PartRows {
     private @Nullable FloatVectorValues vectors;
     private final Map<String, BinaryDocValues> multivectors = new HashMap<>();
 
-    SegmentRows(LeafReader reader) {
+    SegmentRows(LeafReader reader, LongAdder sharedReads) {
         this.reader = reader;
+        this.sharedReads = sharedReads;
     }
 
     @Override
@@ -54,6 +63,7 @@ final class SegmentRows implements PartRows {
 
     @Override
     public EncodedAttachments attachments(int doc) throws IOException {
+        countRead();
         if (attachments == null || attachments.docID() > doc) {
             attachments = reader.getBinaryDocValues(RowDocument.ATTACHMENTS);
         }
@@ -64,6 +74,7 @@ final class SegmentRows implements PartRows {
 
     @Override
     public @Nullable ByteBuffer multivectorContent(int doc, String field) throws IOException {
+        countRead();
         BinaryDocValues column = multivectors.get(field);
         if (column == null || column.docID() > doc) {
             column = reader.getBinaryDocValues(RowDocument.multivectorColumn(field));
@@ -95,6 +106,7 @@ final class SegmentRows implements PartRows {
 
     @Override
     public float[] vector(int doc) throws IOException {
+        countRead();
         if (vectors == null) vectors = LuceneSegment.vectorValues(reader);
         return vectors.vectorValue(doc);
     }
@@ -114,6 +126,7 @@ final class SegmentRows implements PartRows {
 
     private BinaryDocValues binary(@Nullable BinaryDocValues current, String field, int doc)
             throws IOException {
+        countRead();
         BinaryDocValues values =
                 current == null || current.docID() > doc
                         ? reader.getBinaryDocValues(field)
@@ -124,12 +137,21 @@ final class SegmentRows implements PartRows {
 
     private NumericDocValues numeric(@Nullable NumericDocValues current, String field, int doc)
             throws IOException {
+        countRead();
         NumericDocValues values =
                 current == null || current.docID() > doc
                         ? reader.getNumericDocValues(field)
                         : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
+    }
+
+    private void countRead() {
+        if (++reads <= READS_PER_BATCH) {
+            sharedReads.increment();
+        } else if (reads % READS_PER_BATCH == 0) {
+            sharedReads.add(READS_PER_BATCH);
+        }
     }
 
     private CorruptIndexException missing(String field, int doc) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The segments of a collection in one Lucene reader. Thread-safe. */
 public final class SegmentSet {
@@ -23,18 +24,21 @@ public final class SegmentSet {
     private final List<LuceneSegment> segments;
     private final Map<Object, LuceneSegment> byReader;
     private final Map<Object, SegmentNorms> normsByCore;
+    private final LongAdder reads;
 
     private SegmentSet(
             DirectoryReader reader,
             ElementType elements,
             List<LuceneSegment> segments,
             Map<Object, LuceneSegment> byReader,
-            Map<Object, SegmentNorms> normsByCore) {
+            Map<Object, SegmentNorms> normsByCore,
+            LongAdder reads) {
         this.reader = reader;
         this.elements = elements;
         this.segments = List.copyOf(segments);
         this.byReader = byReader;
         this.normsByCore = normsByCore;
+        this.reads = reads;
     }
 
     /**
@@ -82,6 +86,7 @@ public final class SegmentSet {
         var segments = new ArrayList<LuceneSegment>();
         var byReader = new HashMap<Object, LuceneSegment>();
         var normsByCore = new HashMap<Object, SegmentNorms>();
+        LongAdder reads = previous == null ? new LongAdder() : previous.reads;
         for (LeafReaderContext leaf : reader.leaves()) {
             Object key = key(leaf.reader().getReaderCacheHelper());
             Object core = key(leaf.reader().getCoreCacheHelper());
@@ -93,12 +98,13 @@ public final class SegmentSet {
                                     leaf.reader(),
                                     dimension,
                                     elements,
-                                    previous == null ? null : previous.normsByCore.get(core));
+                                    previous == null ? null : previous.normsByCore.get(core),
+                                    reads);
             segments.add(segment);
             byReader.put(key, segment);
             normsByCore.put(core, segment.norms());
         }
-        return new SegmentSet(reader, elements, segments, byReader, normsByCore);
+        return new SegmentSet(reader, elements, segments, byReader, normsByCore, reads);
     }
 
     private static Object key(IndexReader.@Nullable CacheHelper helper) {
@@ -116,6 +122,11 @@ public final class SegmentSet {
         for (LuceneSegment segment : segments) {
             if (!GraphSegments.hasGraph(segment.reader())) segment.norms().of(segment);
         }
+    }
+
+    /** See {@link ReadView#segmentReads}. */
+    long reads() {
+        return reads.sum();
     }
 
     public DirectoryReader reader() {

@@ -144,6 +144,11 @@ public final class SegmentView implements ViewPart {
     }
 
     @Override
+    public void countReads(int rows) {
+        segment.countReads(rows);
+    }
+
+    @Override
     public float[] norms() throws IOException {
         return segment.norms().of(segment);
     }

@@ -32,6 +32,9 @@ public interface VectorPart {
     /** Returns a reader for the keys and vectors of individual rows. */
     VectorRows rows();
 
+    /** Adds the rows of a scan that bypasses {@link #rows} to {@link ReadView#segmentReads}. */
+    default void countReads(int rows) {}
+
     /**
      * Returns the Euclidean norm of each vector, rounded as by {@link SegmentNorms#norm}. The array
      * may be longer than the part.

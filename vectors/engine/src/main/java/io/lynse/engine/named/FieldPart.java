@@ -74,6 +74,11 @@ record FieldPart(
     }
 
     @Override
+    public void countReads(int rows) {
+        segment.countReads(rows);
+    }
+
+    @Override
     public float[] norms() {
         return directory.norms();
     }

@@ -101,6 +101,7 @@ final class ExactSearch {
                     if (searchIndex(request.index(), part, metric, scan, request.options())) {
                         continue;
                     }
+                    part.part().countReads(part.size());
                     // Queries that score rows individually share a pass only if their rows agree.
                     Object key = isScoredByRow(part, metric) ? part : part.vectorsKey();
                     List<PartScan> pass =
@@ -144,6 +145,7 @@ final class ExactSearch {
             throws IOException {
         var scan = new QueryScan(metric, query.vector(), query.options());
         if (!searchIndex(index, part, metric, scan, query.options())) {
+            part.part().countReads(part.size());
             scan(List.of(new PartScan(part, scan)), () -> quantized, metric);
         }
         return scan.bestFirst();
@@ -240,6 +242,7 @@ final class ExactSearch {
             }
             return;
         }
+        vectors.countReads(count);
         // This scores four rows at a time, and reads the ids of only the best k.
         var mapped =
                 new SegmentVectors(
