@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 
 /** Presents the catalog and the open collections of an engine to its {@link CodeIndexer}. */
 record CodeIndexedCollections(
-        Supplier<CatalogImage> catalog, OpenCollections collections, GraphBuilds graphBuilds)
+        Supplier<CatalogImage> catalog,
+        OpenCollections collections,
+        GraphBuilds graphBuilds,
+        NamedVectorSearcher namedVectors)
         implements CodeIndexer.IndexedCollections {
 
     @Override
@@ -42,7 +45,7 @@ record CodeIndexedCollections(
             if (field.multivector()) continue;
             CodeIndexSpec spec = CodeIndexSpec.of(field.indexMode(), field.parameters());
             HnswIndex graph = HnswIndex.of(field.indexMode(), field.parameters());
-            IndexedVectors vectors = NamedVectorSearcher.vectorsOf(field);
+            IndexedVectors vectors = namedVectors.vectorsOf(field);
             if (spec != null) keys.add(CodeIndexKey.of(vectors, spec));
             if (graph != null) keys.add(new GraphKey(vectors, graph.graph(), graphBuilds));
         }

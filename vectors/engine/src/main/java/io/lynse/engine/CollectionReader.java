@@ -283,7 +283,7 @@ final class CollectionReader {
                             memory,
                             deadline,
                             () ->
-                                    new RowReader(scope)
+                                    new RowReader(scope, indexes, deadline)
                                             .read(selection, withVectors, withFields, memory));
                 });
     }

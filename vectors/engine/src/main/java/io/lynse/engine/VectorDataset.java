@@ -104,7 +104,10 @@ final class VectorDataset implements Dataset {
         codeIndexer =
                 new CodeIndexer(
                         new CodeIndexedCollections(
-                                updates::catalog, collections, resources.graphBuilds),
+                                updates::catalog,
+                                collections,
+                                resources.graphBuilds,
+                                resources.namedVectors),
                         resources.codeIndexes,
                         resources.codeIndexChecks.newGroup());
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;

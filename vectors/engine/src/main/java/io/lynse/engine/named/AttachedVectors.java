@@ -1,10 +1,6 @@
 package io.lynse.engine.named;
 
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.codeindex.IndexedVectors;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.VectorPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.VectorField;
@@ -14,16 +10,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 
 /** Identifies the stored vectors of a named field, and reads them from the rows' attachments. */
-record AttachedVectors(String name, int dimension, ElementType elements) implements IndexedVectors {
+record AttachedVectors(String name, int dimension, ElementType elements) {
 
     static AttachedVectors of(VectorField field) {
         return new AttachedVectors(field.name(), field.dimension(), field.elementType());
-    }
-
-    @Override
-    public VectorPart open(SegmentView segment, BuildMemory memory) throws IOException {
-        FieldDirectory directory = new FieldDirectory.DirectoryKey(this).build(segment, memory);
-        return new FieldPart(segment, this, directory, null);
     }
 
     int rowBytes() {

@@ -51,6 +51,9 @@ public final class NamedVectorSearcher {
 
     private static final int ROWS_PER_DEADLINE_CHECK = 128;
 
+    /** A search of less than 1/64 of the vectors does not build a packed copy of all of them. */
+    private static final int SELECTIVE_DIVISOR = 64;
+
     private final ComputePool pool;
     private final Searcher searcher;
     private final SegmentIndexCache cache;
@@ -74,8 +77,8 @@ public final class NamedVectorSearcher {
     }
 
     /** Identifies the vectors of a field for its code index or graph. */
-    public static IndexedVectors vectorsOf(VectorField field) {
-        return AttachedVectors.of(field);
+    public IndexedVectors vectorsOf(VectorField field) {
+        return new IndexedField(AttachedVectors.of(field), cache);
     }
 
     /**
@@ -163,7 +166,13 @@ public final class NamedVectorSearcher {
             // The quantized vectors refer to the packed ones. Using them first makes the cache
             // evict them first.
             QuantizedField quantized = cache.find(segment, quantizedKey);
-            PackedVectors packed = cache.getOrBuild(segment, packedKey, deadline);
+            boolean selective =
+                    ordinals != null
+                            && ordinals.cardinality() < directory.size() / SELECTIVE_DIVISOR;
+            PackedVectors packed =
+                    selective
+                            ? cache.find(segment, packedKey)
+                            : cache.getOrBuild(segment, packedKey, deadline);
             if (quantized == null
                     && packed != null
                     && !definition.indexMode().usesCodes()
@@ -188,9 +197,11 @@ public final class NamedVectorSearcher {
             if (metric != definition.metric() || !query.options().allowsApproximation())
                 return null;
             FieldGraph graph =
-                    approximateIndexes.findGraphForField(part.segment(), definition, field);
+                    approximateIndexes.findGraphForField(
+                            part.segment(), definition, vectorsOf(definition));
             return graph == null
-                    ? approximateIndexes.findForField(part.segment(), definition, field)
+                    ? approximateIndexes.findForField(
+                            part.segment(), definition, vectorsOf(definition))
                     : graph.search(part, ordinals, query);
         }
 

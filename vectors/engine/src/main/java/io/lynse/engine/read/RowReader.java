@@ -1,14 +1,17 @@
 package io.lynse.engine.read;
 
+import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.RowFinder;
+import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.OrderStamp;
@@ -22,6 +25,7 @@ import io.lynse.model.field.Fields;
 
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BitSetIterator;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +47,12 @@ public final class RowReader {
     private final ReadView view;
     private final List<ViewPart> parts;
     private final PartRows[] rows;
+    private final StampIndexes stamps;
     private final RowPacer pacer = new RowPacer();
+
+    private interface StampIndexes {
+        @Nullable StampIndex of(SegmentView segment);
+    }
 
     public RowReader(ReadView view) {
         this(FilteredRows.all(view));
@@ -53,6 +62,18 @@ public final class RowReader {
      * @param filteredRows the rows that {@link RowSelection.Where} selects
      */
     public RowReader(FilteredRows filteredRows) {
+        this(filteredRows, _ -> null);
+    }
+
+    /** Creates a reader that finds the first and the last rows through each {@link StampIndex}. */
+    public RowReader(FilteredRows filteredRows, SegmentIndexCache indexes, Deadline deadline) {
+        this(
+                filteredRows,
+                segment -> indexes.getOrScan(segment, StampIndex.KEY, segment.size(), deadline));
+    }
+
+    private RowReader(FilteredRows filteredRows, StampIndexes stamps) {
+        this.stamps = stamps;
         this.filteredRows = filteredRows;
         this.view = filteredRows.view();
         this.parts = view.parts();
@@ -131,6 +152,13 @@ public final class RowReader {
         for (int p = 0; p < rows.length; p++) {
             ViewPart part = parts.get(p);
             if (onlyTombstoned && !part.mayHoldTombstones()) continue;
+            if (!onlyTombstoned
+                    && part.size() > order.limit()
+                    && part instanceof SegmentView segment
+                    && stamps.of(segment) instanceof StampIndex index) {
+                offerFromIndex(p, index, order);
+                continue;
+            }
             for (int row = 0; row < part.size(); row++) {
                 if (!part.isStored(row) || onlyTombstoned && !part.isTombstoned(row)) continue;
                 pacer.visit();
@@ -141,6 +169,19 @@ public final class RowReader {
             }
         }
         return order.ascending();
+    }
+
+    /** Offers the rows of a segment from one end, until one is too late. */
+    private void offerFromIndex(int p, StampIndex index, StampOrder order) throws IOException {
+        ViewPart part = parts.get(p);
+        for (int rank = 0; rank < part.size(); rank++) {
+            int row = index.row(order.isFromTheEnd() ? part.size() - 1 - rank : rank);
+            if (!part.isStored(row)) continue;
+            pacer.visit();
+            StoredRow stored = storedRow(p, row, RowKey.id(rows[p].key(row)));
+            if (!order.admits(stored.stamp())) return;
+            order.offer(stored);
+        }
     }
 
     private List<StoredRow> selectFiltered() throws IOException {

@@ -29,6 +29,14 @@ final class StampOrder {
         return new StampOrder(n, true);
     }
 
+    int limit() {
+        return n;
+    }
+
+    boolean isFromTheEnd() {
+        return fromTheEnd;
+    }
+
     /**
      * Returns whether a row with this clock can be among the n rows, so that callers can skip
      * reading the others.
