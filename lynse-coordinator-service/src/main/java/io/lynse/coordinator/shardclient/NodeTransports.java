@@ -10,6 +10,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.model.Deadline;
+import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.wire.QueryOwner;
 import io.lynse.wire.v1.SearchReply;
@@ -87,6 +88,8 @@ final class NodeTransports {
         if (stub == null) {
             throw new IllegalArgumentException("a hosted member has no HTTP transport");
         }
+        if (deadline.control() != QueryControl.NONE)
+            stub = stub.withInterceptors(new ScanReportInterceptor(deadline.control()));
         String owner = deadline.control().owner();
         if (!owner.isEmpty()) {
             var headers = new Metadata();

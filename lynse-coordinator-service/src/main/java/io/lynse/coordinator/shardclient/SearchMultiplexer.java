@@ -8,6 +8,7 @@ import io.grpc.StatusException;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.wire.ErrorWire;
+import io.lynse.wire.ScanWire;
 import io.lynse.wire.v1.NumberedSearchResult;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
@@ -95,6 +96,8 @@ final class SearchMultiplexer {
             unsupportedUntil = Deadline.after(UNSUPPORTED_RETRY);
             return Optional.empty();
         }
+        if (result.hasScans())
+            deadline.control().addUnindexedScans(ScanWire.decode(result.getScans()));
         return switch (result.getOutcomeCase()) {
             case REPLY -> Optional.of(result.getReply());
             case ERROR -> throw new LynseException(ErrorWire.error(result.getError()));

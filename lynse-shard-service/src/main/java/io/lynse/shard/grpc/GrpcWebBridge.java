@@ -1,12 +1,15 @@
 package io.lynse.shard.grpc;
 
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -29,6 +32,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -91,10 +95,12 @@ public final class GrpcWebBridge extends HttpServlet {
                         "Connection", "close"); // The caller must resolve the name again.
                 throw new LynseException(misdirected);
             }
-            BlockingClientCall<Q, A> call = startCall(method, request);
+            var trailers = new AtomicReference<Metadata>();
+            BlockingClientCall<Q, A> call = startCall(method, request, trailers);
             try {
                 forwardRequest(method, in, call);
                 forwardResponse(method, call, response.getOutputStream());
+                Frame.end(Status.OK, trailers.get()).write(response.getOutputStream());
             } catch (IOException | RuntimeException broken) {
                 call.cancel("failed to relay the call over HTTP", broken);
                 throw broken;
@@ -115,7 +121,9 @@ public final class GrpcWebBridge extends HttpServlet {
     }
 
     private <Q, A> BlockingClientCall<Q, A> startCall(
-            MethodDescriptor<Q, A> method, HttpServletRequest request) {
+            MethodDescriptor<Q, A> method,
+            HttpServletRequest request,
+            AtomicReference<Metadata> trailers) {
         if (!GrpcWeb.CONTENT_TYPE.equals(request.getContentType())) {
             throw invalid("content-type", "must be " + GrpcWeb.CONTENT_TYPE);
         }
@@ -128,7 +136,10 @@ public final class GrpcWebBridge extends HttpServlet {
         // Treat every method as streaming. A unary call gets no readiness notification, so a
         // blocking write would wait forever.
         return ClientCalls.blockingBidiStreamingCall(
-                serving.local(),
+                ClientInterceptors.intercept(
+                        serving.local(),
+                        MetadataUtils.newCaptureMetadataInterceptor(
+                                new AtomicReference<>(), trailers)),
                 method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(),
                 CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
@@ -184,7 +195,6 @@ public final class GrpcWebBridge extends HttpServlet {
                 Frame.message(bytes.readAllBytes()).write(out);
             }
         }
-        Frame.end(Status.OK, null).write(out);
     }
 
     private static void writeError(

@@ -5,8 +5,10 @@ import io.grpc.stub.StreamObserver;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.model.QueryControl;
+import io.lynse.model.UnindexedScans;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.MultiplexLimits;
+import io.lynse.wire.ScanWire;
 import io.lynse.wire.v1.NumberedSearch;
 import io.lynse.wire.v1.NumberedSearchResult;
 import io.lynse.wire.v1.SearchReply;
@@ -101,6 +103,8 @@ final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
             errorListener.accept(error);
             result.setError(ErrorWire.detail(error));
         }
+        UnindexedScans scans = query.unindexedScans();
+        if (!scans.isEmpty()) result.setScans(ScanWire.encode(scans));
         send(result.build());
     }
 
