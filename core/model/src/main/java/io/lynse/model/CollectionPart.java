@@ -91,7 +91,7 @@ public record CollectionPart(
      * @param replica null if the replica did not report. Its index then does not count as ready.
      */
     public CollectionPart withReplica(@Nullable CollectionPart replica) {
-        if (indexedRows() == 0) return this;
+        if (rows == 0) return this;
         if (replica == null)
             return new CollectionPart(
                     rows,

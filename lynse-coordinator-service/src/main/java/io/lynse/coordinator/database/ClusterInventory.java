@@ -58,7 +58,8 @@ public final class ClusterInventory implements CollectionInventory {
                 /* allowsPartial= */ true,
                 deadline,
                 (node, fence, attempt) ->
-                        node.collectionParts(new GroupFence(group, fence.epoch()), attempt));
+                        node.collectionParts(
+                                new GroupFence(group, fence.epoch()), authority.image(), attempt));
     }
 
     private static CollectionOverview overview(

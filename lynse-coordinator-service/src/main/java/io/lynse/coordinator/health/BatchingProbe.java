@@ -2,6 +2,7 @@ package io.lynse.coordinator.health;
 
 import io.lynse.coordinator.shardclient.BatchedProbe;
 import io.lynse.coordinator.shardclient.GroupAssignment;
+import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.model.Deadline;
 
@@ -20,7 +21,10 @@ import java.util.List;
 record BatchingProbe(ShardClients shards, NodeProbe perMember) implements NodeProbe {
     @Override
     public ProbeResult probe(String uri, GroupAssignment assignment, Duration timeout) {
-        return perMember.probe(uri, assignment, timeout);
+        ProbeResult result = perMember.probe(uri, assignment, timeout);
+        if (result instanceof ProbeResult.Responded(var report, _))
+            shards.at(uri).updateDeclarations(assignment, report);
+        return result;
     }
 
     @Override
@@ -53,10 +57,14 @@ record BatchingProbe(ShardClients shards, NodeProbe perMember) implements NodePr
     }
 
     private BatchedProbe batched(Request request, Deadline deadline) {
+        ShardClient member = shards.at(request.uri());
         return new BatchedProbe(
-                shards.at(request.uri()).address(),
+                member.address(),
                 request.assignment(),
-                report -> request.onResult().accept(new ProbeResult.Responded(report, "")),
+                report -> {
+                    request.onResult().accept(new ProbeResult.Responded(report, ""));
+                    member.updateDeclarations(request.assignment(), report);
+                },
                 reason -> request.onResult().accept(new ProbeResult.Unresponsive(reason)),
                 () -> request.probeAlone().accept(Duration.ofNanos(deadline.remainingNanos())));
     }

@@ -8,6 +8,7 @@ import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
@@ -108,6 +109,11 @@ public final class GroupCalls implements AutoCloseable {
                                 replica.uri(),
                                 Needs.ANY_MEMBER,
                                 node -> attempt.run(node, fence, deadline)));
+    }
+
+    /** Returns the metadata by which calls are routed. */
+    public ClusterImage image() {
+        return caller.image();
     }
 
     public ReadCounts readCounts() {

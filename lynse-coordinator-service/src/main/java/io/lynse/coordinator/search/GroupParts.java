@@ -36,7 +36,7 @@ public final class GroupParts {
                 new ReadContext(
                         ReadContext.Consistency.DEFAULT, ReadContext.From.PRIMARY, allowsPartial);
         var parts = new HashMap<>(groups.read(group, timeouts, context, deadline, attempt));
-        if (parts.values().stream().allMatch(part -> part.indexedRows() == 0)) return parts;
+        if (parts.values().stream().allMatch(part -> part.rows() == 0)) return parts;
         for (var result :
                 groups.readFromReplicas(group, deadline.atMost(REPLICA_TIMEOUT), attempt)) {
             Map<CollectionId, CollectionPart> replica =

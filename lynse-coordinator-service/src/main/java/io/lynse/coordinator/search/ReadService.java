@@ -318,7 +318,8 @@ public final class ReadService {
     public CollectionPart indexProgress(CollectionImage collection, Deadline deadline) {
         CollectionId id = collection.id();
         GroupCalls.ReadAttempt<Map<CollectionId, CollectionPart>> describe =
-                (node, fence, attempt) -> Map.of(id, node.collectionPart(fence, id, attempt));
+                (node, fence, attempt) ->
+                        Map.of(id, node.collectionPart(fence, groups.image(), id, attempt));
         var reports =
                 groups.allOrThrow(
                         collection.table().groups(),

@@ -57,6 +57,7 @@ import java.util.stream.Collectors;
  * @param coldCollections the ids of the collections whose vector index it is building or loading
  * @param streamCount the number of its log streams, or 0 if its version does not report it
  * @param credentials the state of its keys file and TLS files
+ * @param declarationsHash the hash of its index declarations, or null if its version accepts none
  */
 public record NodeReport(
         NodeId nodeId,
@@ -90,7 +91,8 @@ public record NodeReport(
         List<MemoryUsage> memory,
         Set<Long> coldCollections,
         int streamCount,
-        CredentialStatus credentials) {
+        CredentialStatus credentials,
+        @Nullable Long declarationsHash) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
@@ -141,6 +143,7 @@ public record NodeReport(
                 memory,
                 Set.copyOf(reply.getColdCollectionsList()),
                 reply.getStreamCount(),
-                CredentialWire.status(reply.getCredentials()));
+                CredentialWire.status(reply.getCredentials()),
+                reply.hasDeclarationsHash() ? reply.getDeclarationsHash() : null);
     }
 }

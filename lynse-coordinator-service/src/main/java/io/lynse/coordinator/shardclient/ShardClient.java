@@ -114,11 +114,13 @@ public final class ShardClient {
     private final NodeTransports transports;
     private final PolledOwnerState polledOwner = new PolledOwnerState(System.nanoTime());
     private final NodeCalls calls;
+    private final DeclarationSender declarations;
 
     ShardClient(NodeAddress address, NodeTransports transports) {
         this.address = address;
         this.transports = transports;
         this.calls = new NodeCalls(address, transports);
+        this.declarations = new DeclarationSender(calls);
     }
 
     public NodeAddress address() {
@@ -448,11 +450,18 @@ public final class ShardClient {
                 access);
     }
 
-    /** Returns the size and the index state of one collection. */
+    /**
+     * Returns the size and the index state of one collection, with the indexes that the image
+     * declares.
+     */
     public CollectionPart collectionPart(
-            ReadFence fence, CollectionId collection, Deadline deadline) {
+            ReadFence fence, ClusterImage image, CollectionId collection, Deadline deadline) {
+        CollectionState reply = collectionState(fence, collection, false, deadline);
+        if (reply.hasDeclarationsHash()
+                && declarations.update(image, fence.group(), reply.getDeclarationsHash(), deadline))
+            reply = collectionState(fence, collection, false, deadline);
         return calls.decode(
-                collectionState(fence, collection, false, deadline),
+                reply,
                 state ->
                         CollectionPart.of(
                                         state.getRows(),
@@ -466,15 +475,27 @@ public final class ShardClient {
     }
 
     /** Returns the size and the index state of each collection that is available on the node. */
-    public Map<CollectionId, CollectionPart> collectionParts(GroupFence fence, Deadline deadline) {
+    public Map<CollectionId, CollectionPart> collectionParts(
+            GroupFence fence, ClusterImage image, Deadline deadline) {
+        ListCollectionsReply reply = collectionsReply(fence, deadline);
+        if (reply.hasDeclarationsHash()
+                && declarations.update(image, fence.group(), reply.getDeclarationsHash(), deadline))
+            reply = collectionsReply(fence, deadline);
         var parts = new HashMap<CollectionId, CollectionPart>();
-        for (CollectionState state : collectionsReply(fence, deadline).getCollectionsList()) {
+        for (CollectionState state : reply.getCollectionsList()) {
             if (calls.decode(state.getAccess(), ReshardWire::access).mode()
                     == CollectionAccess.Mode.RECEIVING) continue;
             CollectionPart.of(state.getRows(), state.getTombstones(), state.getIndexState())
                     .ifPresent(part -> parts.put(new CollectionId(state.getCollectionId()), part));
         }
         return parts;
+    }
+
+    /** Sends the index declarations if a probe has found others on the member. Does not block. */
+    public void updateDeclarations(GroupAssignment sent, NodeReport report) {
+        if (report.declarationsHash() instanceof Long reported
+                && report.clusterId().equals(sent.image().clusterId()))
+            declarations.startUpdate(sent.image(), sent.group().id(), reported);
     }
 
     /** Measures the member's disk, and its part of a collection unless that is null. */

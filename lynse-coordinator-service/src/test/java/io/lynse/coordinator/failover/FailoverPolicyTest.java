@@ -596,7 +596,8 @@ class FailoverPolicyTest {
                         List.of(),
                         Set.of(),
                         0,
-                        CredentialStatus.UNKNOWN),
+                        CredentialStatus.UNKNOWN,
+                        null),
                 new Epoch(7),
                 DETECTION);
     }

@@ -163,7 +163,8 @@ class NodeStatusTest {
                         List.of(),
                         Set.of(),
                         0,
-                        CredentialStatus.UNKNOWN),
+                        CredentialStatus.UNKNOWN,
+                        null),
                 "");
     }
 }

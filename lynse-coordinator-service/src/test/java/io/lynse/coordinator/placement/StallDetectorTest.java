@@ -70,7 +70,8 @@ class StallDetectorTest {
                         List.of(),
                         Set.of(),
                         0,
-                        CredentialStatus.UNKNOWN);
+                        CredentialStatus.UNKNOWN,
+                        null);
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

@@ -144,7 +144,21 @@ class GroupReadsTest {
                 .isEqualTo(IndexPhase.READY);
     }
 
+    @Test
+    void aReplicasFieldIndexesCountWithoutAVectorIndex() {
+        String building = "building, scanning 90 rows" + CollectionPart.LACKS_FIELD_INDEXES;
+        assertThat(index("exact", _ -> building + ": disk full"))
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.BUILDING, 90, "disk full", true));
+        assertThat(index("exact", _ -> fails(UNAVAILABLE)).indexPhase())
+                .isEqualTo(IndexPhase.BUILDING);
+        assertThat(index("exact", _ -> "exact").indexPhase()).isEqualTo(IndexPhase.EXACT);
+    }
+
     private CollectionPart indexWithReplica(Node b) {
+        return index("ready, 85 of 90 rows", b);
+    }
+
+    private CollectionPart index(String primary, Node b) {
         var parts =
                 GroupParts.read(
                         calls,
@@ -155,7 +169,7 @@ class GroupReadsTest {
                         (node, fence, _) -> {
                             String state =
                                     node.address().uri().equals(A.uri())
-                                            ? "ready, 85 of 90 rows"
+                                            ? primary
                                             : b.respond(fence);
                             return Map.of(
                                     new CollectionId(1),

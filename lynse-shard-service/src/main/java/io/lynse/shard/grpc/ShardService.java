@@ -63,6 +63,8 @@ import io.lynse.wire.v1.CollectionState;
 import io.lynse.wire.v1.ComparedRows;
 import io.lynse.wire.v1.CountRowsReply;
 import io.lynse.wire.v1.CountRowsRequest;
+import io.lynse.wire.v1.DeclareIndexesReply;
+import io.lynse.wire.v1.DeclareIndexesRequest;
 import io.lynse.wire.v1.DescribeCollectionRequest;
 import io.lynse.wire.v1.ExportKeysRequest;
 import io.lynse.wire.v1.FilesTaken;
@@ -151,6 +153,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final BlobHandlers blobs;
     private final GenerationHandlers generations;
     private final ColdIndexes coldIndexes;
+    private final ReceivedDeclarations declarations;
     private volatile int lastProbeDigest;
 
     /**
@@ -196,6 +199,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.blobs = new BlobHandlers(engine, reads);
         this.generations = new GenerationHandlers(engine, reads, entryBytesMax);
         this.coldIndexes = new ColdIndexes(engine);
+        this.declarations = new ReceivedDeclarations(engine);
     }
 
     @Override
@@ -473,11 +477,35 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 memory -> {
                     requireReadable(request.getFence());
                     CollectionId id = collection(request.getCollectionId());
+                    long declared = declarations.hash();
                     CollectionState state =
-                            ApplyResultWire.collectionState(engine.stats(id, false), engine);
+                            ApplyResultWire.collectionState(engine.stats(id, false), engine)
+                                    .toBuilder()
+                                    .setDeclarationsHash(declared)
+                                    .build();
                     if (!request.getWithFieldNames()) return state;
                     List<String> names = engine.fieldNames(id, memory, Deadlines.untilCancelled());
                     return state.toBuilder().addAllFieldNames(names).build();
+                });
+    }
+
+    @Override
+    public void declareIndexes(
+            DeclareIndexesRequest request, StreamObserver<DeclareIndexesReply> reply) {
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    var assignment = membership.state().persistent().assignment();
+                    if (assignment == null
+                            || !assignment.view().clusterId().equals(request.getClusterId())
+                            || !assignment.view().group().value().equals(request.getGroup())) {
+                        throw new LynseException(
+                                new LynseError.Conflict(
+                                        "the index declarations are for another cluster or shard"
+                                            + " group"));
+                    }
+                    declarations.accept(request);
+                    return DeclareIndexesReply.getDefaultInstance();
                 });
     }
 
@@ -512,7 +540,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         LeaseEpoch lease = Fences.lease(request.getFence());
         if (lease != null) leases.awaitReadable(lease, Deadlines.current());
         Catalog catalog = engine.catalog();
-        var out = ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
+        var out =
+                ListCollectionsReply.newBuilder()
+                        .addAllDatabases(catalog.databases())
+                        .setDeclarationsHash(declarations.hash());
         for (CollectionInfo info : catalog.generations()) {
             var parameters = IndexWire.message(catalog.indexParameters(info.id()));
             var fields =
@@ -696,6 +727,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setHasStreams(streams != null && streams.hasStreams())
                         .setStreamCount(streams == null ? 0 : streams.streamCount())
                         .addAllColdCollections(cold)
+                        .setDeclarationsHash(declarations.hash())
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {

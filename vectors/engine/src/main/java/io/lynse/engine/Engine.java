@@ -18,6 +18,7 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionPart;
+import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
@@ -69,6 +70,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -89,6 +91,7 @@ public final class Engine implements AutoCloseable {
     private final boolean ownsResources;
     private final LocalReplica replica;
     private final EngineHealth health;
+    private final IndexDeclarations declarations;
 
     private Engine(
             EngineSettings settings,
@@ -99,13 +102,9 @@ public final class Engine implements AutoCloseable {
             @Nullable DatasetFormat secondFormat) {
         this.resources = resources;
         this.ownsResources = ownsResources;
+        declarations = new IndexDeclarations(resources.indexDecoder);
         var vectors =
-                new VectorFormat(
-                        settings,
-                        storage.space(),
-                        resources,
-                        new IndexDeclarations(resources.indexDecoder),
-                        observer);
+                new VectorFormat(settings, storage.space(), resources, declarations, observer);
         replica =
                 LocalReplica.open(
                         storage,
@@ -652,6 +651,11 @@ public final class Engine implements AutoCloseable {
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
         }
+    }
+
+    /** Replaces the index declarations from the cluster metadata. They are not stored. */
+    public void declareIndexes(Map<CollectionId, CollectionProperties> properties) {
+        declarations.assign(properties);
     }
 
     /**

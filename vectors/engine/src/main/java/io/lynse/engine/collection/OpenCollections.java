@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,6 +58,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     private final FlushScheduler flushScheduler;
     private final IndexScheduler indexScheduler;
     private final IndexDeclarations declarations;
+    private final Consumer<CollectionId> onAssignment = this::declareAgain;
+    private final Map<CollectionId, CollectionRecord> declaringRecords = new ConcurrentHashMap<>();
     private final long verifyOnOpenBytes;
     private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
     private final Map<CollectionId, FailedCollection> failed = new ConcurrentHashMap<>();
@@ -76,6 +79,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         this.verifyOnOpenBytes = verifyOnOpenBytes;
         this.flushScheduler = flushScheduler;
         this.indexScheduler = indexScheduler;
+        declarations.addListener(onAssignment);
     }
 
     public Path directory(CollectionId id) {
@@ -112,13 +116,21 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      */
     private synchronized void add(CollectionRecord record, Collection collection) {
         collection.storedIndexes().declare(declarations.keys(record));
+        declaringRecords.put(record.info().id(), record);
         open.put(record.info().id(), collection);
     }
 
     /** Applies a change of the collection's index declarations. */
     public synchronized void declareIndexes(CollectionRecord record) {
-        Collection found = open.get(record.info().id());
-        if (found != null) found.storedIndexes().declare(declarations.keys(record));
+        declaringRecords.put(record.info().id(), record);
+        declareAgain(record.info().id());
+    }
+
+    private synchronized void declareAgain(CollectionId id) {
+        Collection found = open.get(id);
+        CollectionRecord record = declaringRecords.get(id);
+        if (found != null && record != null)
+            found.storedIndexes().declare(declarations.keys(record));
     }
 
     @Override
@@ -238,6 +250,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         Collection previous = open.remove(id);
         if (previous != null) previous.close();
         failed.remove(id);
+        declaringRecords.remove(id);
         dropped.add(new Dropped(record.created(), lsn, directory(id)));
         CollectionRecord companion = record.blobCompanion();
         if (companion != null) drop(companion, lsn);
@@ -439,6 +452,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     @Override
     public void close() {
         closed = true; // Set this first, so that a concurrent lookup does not report NotFound.
+        declarations.removeListener(onAssignment);
         open.values().forEach(Collection::close);
         open.clear();
         indexScheduler.close();

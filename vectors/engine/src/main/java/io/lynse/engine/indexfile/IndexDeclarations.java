@@ -10,6 +10,7 @@ import io.lynse.engine.filter.FilterIndexes;
 import io.lynse.engine.postings.PostingsKey;
 import io.lynse.engine.sparse.SparseIndexKey;
 import io.lynse.engine.text.TextIndexKey;
+import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.IndexDeclaration;
 import io.lynse.model.IndexProperties;
@@ -22,23 +23,54 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Translates the properties of a collection into the keys of its declared indexes. */
+/**
+ * Translates the properties of a collection into the keys of its declared indexes. A standalone
+ * node has the properties in its catalog. A member of a cluster receives them from the metadata,
+ * and keeps them here while a rebuild replaces its data. Thread-safe.
+ */
 public final class IndexDeclarations {
 
     private static final Logger log = LoggerFactory.getLogger(IndexDeclarations.class);
 
     private final IndexDeclaration.Decoder adapter;
+    private final List<Consumer<CollectionId>> listeners = new CopyOnWriteArrayList<>();
+    private volatile Map<CollectionId, CollectionProperties> assigned = Map.of();
 
     /** Creates a translator for the native API's declarations and those of another API. */
     public IndexDeclarations(IndexDeclaration.Decoder adapter) {
         this.adapter = adapter;
     }
 
+    /** Adds a listener for each collection whose assigned properties change. */
+    public void addListener(Consumer<CollectionId> listener) {
+        listeners.add(listener);
+    }
+
+    public void removeListener(Consumer<CollectionId> listener) {
+        listeners.remove(listener);
+    }
+
+    /** Replaces the properties from the cluster metadata. Their collections need not exist yet. */
+    public synchronized void assign(Map<CollectionId, CollectionProperties> properties) {
+        Map<CollectionId, CollectionProperties> previous = assigned;
+        assigned = Map.copyOf(properties);
+        Stream.concat(previous.keySet().stream(), properties.keySet().stream())
+                .distinct()
+                .filter(id -> !Objects.equals(previous.get(id), properties.get(id)))
+                .forEach(id -> listeners.forEach(listener -> listener.accept(id)));
+    }
+
     /** Returns the keys. Clients can store any property, so a malformed one is only logged. */
     public Set<PostingsKey<?>> keys(CollectionRecord record) {
-        CollectionProperties properties = record.properties();
+        CollectionProperties properties =
+                assigned.getOrDefault(record.info().id(), record.properties());
         var decoders = List.of(IndexProperties.decoder(properties), adapter);
         var keys = new HashSet<PostingsKey<?>>();
         properties
