@@ -502,7 +502,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         throw new LynseException(
                                 new LynseError.Conflict(
                                         "the index declarations are for another cluster or shard"
-                                            + " group"));
+                                                + " group"));
                     }
                     declarations.accept(request);
                     return DeclareIndexesReply.getDefaultInstance();
