@@ -2,6 +2,7 @@ package io.lynse.engine.indexfile;
 
 import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.cache.StoredIndexSource;
+import io.lynse.engine.index.IndexFileResources;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.SidecarDirectory;
 import io.lynse.engine.index.hnsw.TrackedMerge;

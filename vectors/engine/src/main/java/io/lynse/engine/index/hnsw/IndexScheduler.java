@@ -1,6 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.engine.indexfile.IndexFileResources;
+import io.lynse.engine.index.IndexFileResources;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.resource.TaskPool;
 

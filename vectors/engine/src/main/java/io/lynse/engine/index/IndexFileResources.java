@@ -1,4 +1,4 @@
-package io.lynse.engine.indexfile;
+package io.lynse.engine.index;
 
 import io.lynse.storage.resource.TaskGroup;
 
