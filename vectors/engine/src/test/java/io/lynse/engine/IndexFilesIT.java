@@ -126,16 +126,14 @@ class IndexFilesIT {
             indexes().declare(KEYS);
             long seed = random.nextLong();
             Map<String, Object> duringRepair = answers(seed);
-            assertThat(indexedAnswers(seed)).containsExactlyEntriesOf(duringRepair);
+            assertSameAnswers(indexedAnswers(seed), duringRepair, round);
 
             var workload = new IndexedWorkload(test, id, seed);
             for (int i = 0; i < 3; i++) {
                 test.engine().flush();
                 workload.change();
             }
-            assertThat(indexedAnswers(seed))
-                    .as("seed %d, round %d", SEED, round)
-                    .containsExactlyEntriesOf(scannedAnswers(seed));
+            assertSameAnswers(indexedAnswers(seed), scannedAnswers(seed), round);
         }
     }
 
@@ -262,6 +260,15 @@ class IndexFilesIT {
 
         await().until(indexes()::isComplete);
         assertThat(indexFiles()).hasSize(1);
+    }
+
+    private static void assertSameAnswers(
+            Map<String, Object> actual, Map<String, Object> expected, int round) {
+        expected.forEach(
+                (request, answer) ->
+                        assertThat(actual.get(request))
+                                .as("seed %d, round %d: %s", SEED, round, request)
+                                .isEqualTo(answer));
     }
 
     private StoredIndexes indexes() {

@@ -212,7 +212,9 @@ final class IndexedWorkload {
                         .distinct()
                         .toArray();
         var values = new float[indices.length];
-        for (int i = 0; i < values.length; i++) values[i] = random.nextFloat(-0.5f, 2);
+        // A term with a negative value disables pruning, so only one term has any.
+        for (int i = 0; i < values.length; i++)
+            values[i] = random.nextFloat(indices[i] == 2 << 25 ? -1 : 0, 2);
         return SparseVector.of(indices, values);
     }
 }

@@ -37,6 +37,14 @@ final class HeapIndex extends InvertedIndex {
     }
 
     @Override
+    public float valueBound(int term) {
+        float bound = 0;
+        for (int at = starts[term]; at < starts[term + 1]; at++)
+            bound = widenBound(bound, value(at));
+        return bound;
+    }
+
+    @Override
     long termBytes() {
         return terms.length;
     }

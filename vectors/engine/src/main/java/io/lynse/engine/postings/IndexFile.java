@@ -30,7 +30,8 @@ import java.util.zip.CRC32;
  * <pre>
  * postings  for each: the row (int), and the value (float) if the stride is 2
  * terms     the bytes of all terms, in order
- * table     for each term, and for the end: its offset in the terms (long), its first posting (long)
+ * table     an entry of zeros, and for each term: the end of its bytes (long), the end of its
+ *           postings (long), and its {@link #valueBound} (float)
  * label     strings that identify the segment and the index: each a length (int) and UTF-16 chars
  * trailer   postings (long), bytes of the terms (long), terms (int), rows (int), stride (int),
  *           version (int), and the CRC-32 of all earlier bytes (int)
@@ -39,9 +40,9 @@ import java.util.zip.CRC32;
 public final class IndexFile extends InvertedIndex implements AutoCloseable {
 
     /** Covers this layout, and the terms that each {@link PostingsKey} produces. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
-    static final int TABLE_ENTRY_BYTES = 2 * Long.BYTES;
+    static final int TABLE_ENTRY_BYTES = 2 * Long.BYTES + Float.BYTES;
 
     private static final int TRAILER_BYTES = 2 * Long.BYTES + 5 * Integer.BYTES;
     private static final Cleaner CLEANER = Cleaner.create();
@@ -182,6 +183,13 @@ public final class IndexFile extends InvertedIndex implements AutoCloseable {
                 file, ValueLayout.JAVA_BYTE, termsOffset + from, buffer.bytes(), 0, length);
         Reference.reachabilityFence(this);
         return buffer.get();
+    }
+
+    @Override
+    public float valueBound(int term) {
+        int bits = file.get(INT, tableEntry(term + 1) + 2 * Long.BYTES);
+        Reference.reachabilityFence(this);
+        return Float.intBitsToFloat(bits);
     }
 
     private long tableEntry(int term) {

@@ -60,6 +60,7 @@ public final class IndexMerger {
     private int rows;
     private int termCount;
     private long postingCount;
+    private float valueBound;
     private int blocks;
 
     private IndexMerger(List<IndexRun> runs, Runnable checkpoint) {
@@ -112,11 +113,11 @@ public final class IndexMerger {
     private IndexFile.Trailer merge(IndexOutput postings, IndexOutput terms, IndexOutput table)
             throws IOException {
         var term = new BytesRefBuilder();
-        table.writeLong(0);
-        table.writeLong(0);
+        table.writeBytes(new byte[IndexFile.TABLE_ENTRY_BYTES], IndexFile.TABLE_ENTRY_BYTES);
         while (!cursors.isEmpty()) {
             term.copyBytes(cursors.element().bytes);
             long before = postingCount;
+            valueBound = 0;
             do {
                 Cursor cursor = cursors.remove();
                 copyPostings(cursor, postings);
@@ -127,6 +128,7 @@ public final class IndexMerger {
             terms.writeBytes(term.bytes(), term.length());
             table.writeLong(terms.getFilePointer());
             table.writeLong(postingCount);
+            table.writeInt(Float.floatToRawIntBits(valueBound));
         }
         return new IndexFile.Trailer(postingCount, terms.getFilePointer(), termCount, rows, stride);
     }
@@ -144,8 +146,10 @@ public final class IndexMerger {
                 if (rank == IndexRun.DELETED) continue;
                 int offset = kept++ * stride * Integer.BYTES;
                 BitUtil.VH_LE_INT.set(encoded, offset, cursor.firstRow + rank);
-                if (stride == 2)
-                    BitUtil.VH_LE_INT.set(encoded, offset + Integer.BYTES, block[2 * i + 1]);
+                if (stride == 1) continue;
+                int bits = block[2 * i + 1];
+                BitUtil.VH_LE_INT.set(encoded, offset + Integer.BYTES, bits);
+                valueBound = InvertedIndex.widenBound(valueBound, Float.intBitsToFloat(bits));
             }
             out.writeBytes(encoded, kept * stride * Integer.BYTES);
             postingCount += kept;

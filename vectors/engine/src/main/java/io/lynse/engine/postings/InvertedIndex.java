@@ -41,6 +41,14 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
     /** Returns the bytes of a term, which are valid until the buffer changes. */
     public abstract BytesRef term(int term, BytesRefBuilder buffer);
 
+    /** Returns the largest value of a term, or infinity if any of its values is negative. */
+    public abstract float valueBound(int term);
+
+    static float widenBound(float bound, float value) {
+        if (value < 0) return Float.POSITIVE_INFINITY;
+        return value > bound ? value : bound;
+    }
+
     /** Returns the total length of all terms. */
     abstract long termBytes();
 

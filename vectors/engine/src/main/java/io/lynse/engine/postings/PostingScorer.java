@@ -5,6 +5,8 @@ import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -13,8 +15,9 @@ import java.util.List;
  * in the index, and of pruning.
  *
  * <p>Rows are scored in windows, so the accumulators are small and are reused. Pruning follows
- * MaxScore (Turtle and Flood, 1995). If the last terms together cannot lift a row into the result,
- * their postings are not traversed. They are only probed for rows that the first terms have found.
+ * MaxScore (Turtle and Flood, 1995). If the lightest terms together cannot lift a row into the
+ * result, their postings are not traversed. They are only probed for rows that the other terms have
+ * found.
  *
  * <p>Not thread-safe.
  */
@@ -23,8 +26,8 @@ public final class PostingScorer {
      * A query term that the index contains.
      *
      * @param number the term's number in the index
-     * @param scoreMax an upper bound for the term's score. It must be infinite for all terms if any
-     *     score can be negative.
+     * @param scoreMax an upper bound for the term's score. It must be infinite if a score can be
+     *     negative, which disables pruning.
      */
     public record Term(int number, double weight, double scoreMax) {}
 
@@ -78,9 +81,7 @@ public final class PostingScorer {
         return Math.clamp((float) sum, -Float.MAX_VALUE, Float.MAX_VALUE);
     }
 
-    /**
-     * Offers rows to the ranking in ascending order. Pruning works best if heavy terms come first.
-     */
+    /** Offers rows to the ranking in ascending order. */
     public void score(InvertedIndex index, List<Term> terms, Formula formula, Ranking ranking)
             throws IOException {
         new Traversal(index, terms, formula, ranking).run();
@@ -90,6 +91,12 @@ public final class PostingScorer {
         private final InvertedIndex index;
         private final Formula formula;
         private final Ranking ranking;
+        private final @Nullable FixedBitSet selected;
+        private final List<Term> terms;
+
+        // In the order of the query. Null if the arrays below have that order too.
+        private final long @Nullable [] rescorePositions;
+
         private final long[] positions;
         private final long[] ends;
         private final double[] weights;
@@ -103,23 +110,34 @@ public final class PostingScorer {
             this.index = index;
             this.formula = formula;
             this.ranking = ranking;
+            this.terms = terms;
+            selected = ranking.selected();
+            boolean prunes = terms.stream().allMatch(term -> Double.isFinite(term.scoreMax()));
+            var heaviestFirst = new ArrayList<>(terms);
+            if (prunes) heaviestFirst.sort(Comparator.comparingDouble(Term::scoreMax).reversed());
+            rescorePositions =
+                    heaviestFirst.equals(terms)
+                            ? null
+                            : terms.stream()
+                                    .mapToLong(term -> index.start(term.number()))
+                                    .toArray();
             essential = terms.size();
             positions = new long[essential];
             ends = new long[essential];
             weights = new double[essential];
             remaining = new double[essential + 1];
             for (int i = essential - 1; i >= 0; i--) {
-                Term term = terms.get(i);
+                Term term = heaviestFirst.get(i);
                 positions[i] = index.start(term.number());
                 ends[i] = index.end(term.number());
                 weights[i] = term.weight();
-                remaining[i] = remaining[i + 1] + term.scoreMax();
+                remaining[i] =
+                        prunes ? remaining[i + 1] + term.scoreMax() : Double.POSITIVE_INFINITY;
             }
             updateCutoff();
         }
 
         void run() throws IOException {
-            FixedBitSet selected = ranking.selected();
             if (selected != null && isProbingFaster(selected)) {
                 probe(selected);
                 return;
@@ -190,6 +208,7 @@ public final class PostingScorer {
 
         /** Adds the scores of the other terms, unless the row falls out of reach first. */
         private void complete(int row, double essentialSum) throws IOException {
+            if (selected != null && !selected.get(index.firstRow() + row)) return;
             double sum = essentialSum;
             boolean sharesTerm = essential > 0;
             timer.spend(positions.length - essential);
@@ -202,10 +221,26 @@ public final class PostingScorer {
                 }
                 if (sum + remaining[term + 1] < cutoff) return;
             }
-            float score = round(sum);
-            if (score == 0 && !(keepsZeroScores && sharesTerm)) return;
+            if (!sharesTerm) return;
+            float score = round(rescorePositions == null ? sum : rescore(row, rescorePositions));
+            if (score == 0 && !keepsZeroScores) return;
             ranking.offer(index.firstRow() + row, score);
             updateCutoff();
+        }
+
+        /** Adds the term scores in the order of the query, because the order affects rounding. */
+        private double rescore(int row, long[] cursors) {
+            timer.spend(cursors.length);
+            double sum = 0;
+            for (int i = 0; i < cursors.length; i++) {
+                Term term = terms.get(i);
+                long end = index.end(term.number());
+                long position = index.advance(cursors[i], end, row);
+                cursors[i] = position;
+                if (position < end && index.row(position) == row)
+                    sum += formula.score(term.weight(), row, index.value(position));
+            }
+            return sum;
         }
 
         private void updateCutoff() {

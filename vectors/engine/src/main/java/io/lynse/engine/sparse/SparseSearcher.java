@@ -37,7 +37,7 @@ import java.util.List;
  */
 public final class SparseSearcher {
     private static final int COMPONENTS_MAX = 65_536;
-    private static final long COMPONENT_BYTES = 80;
+    private static final long COMPONENT_BYTES = 128;
 
     private final SegmentIndexCache cache;
 
@@ -145,8 +145,10 @@ public final class SparseSearcher {
         for (int i = 0; i < query.size(); i++) {
             int number = index.find(SparseIndexKey.term(query.index(i)));
             if (number == TermDictionary.ABSENT) continue;
-            // Products can be negative, so an infinite bound disables pruning.
-            terms.add(new PostingScorer.Term(number, query.value(i), Double.POSITIVE_INFINITY));
+            double weight = query.value(i);
+            double scoreMax =
+                    weight > 0 ? weight * index.valueBound(number) : Double.POSITIVE_INFINITY;
+            terms.add(new PostingScorer.Term(number, weight, scoreMax));
         }
         return terms;
     }
