@@ -17,7 +17,9 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.Metric;
 import io.lynse.model.score.Candidates;
+import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.score.VectorScorer;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -122,6 +124,18 @@ public final class ScoreService {
                 IntStream.range(0, ids.size()).filter(i -> ids.get(i).isStorable()).toArray());
     }
 
+    /** The pages of an approximate result must come from one member. Sparse results are exact. */
+    private static ReadKind kind(CollectionImage collection, ScoreRequest request) {
+        ReadKind kind = ReadKind.search(request.k());
+        if (!request.allowsApproximation() || !(request.scorer() instanceof VectorScorer scorer))
+            return kind;
+        return switch (scorer.vectors().getFirst()) {
+            case QueryVector.Dense(var values) -> kind.approximatedFor(collection.id(), values);
+            case QueryVector.Multi(var rows) -> kind.approximatedFor(collection.id(), rows.row(0));
+            case QueryVector.Sparse _ -> kind;
+        };
+    }
+
     private Hits read(
             CollectionImage collection,
             ShardGroupId group,
@@ -133,7 +147,7 @@ public final class ScoreService {
         gate.requireForReads(hasFallback ? FormatLevel.ROW_CHANGES : FormatLevel.SCORERS, group);
         return groups.read(
                 group,
-                ReadKind.search(request.k()),
+                kind(collection, request),
                 ReadService.FILTERED_TIMEOUTS,
                 context,
                 deadline,

@@ -5,6 +5,8 @@ import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.multivector.MaxSimCandidates;
 import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.read.IdOrder;
+import io.lynse.engine.row.RowKey;
 import io.lynse.engine.score.CandidateSource;
 import io.lynse.engine.score.FormulaRowScorer;
 import io.lynse.engine.score.ProbeSearch;
@@ -19,6 +21,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
+import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.formula.Formula;
@@ -30,6 +33,7 @@ import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;
 
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -62,6 +66,8 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
                                         request,
                                         (query, charged) ->
                                                 nearest(id, rows, field, query, charged, deadline),
+                                        (count, charged) ->
+                                                firstIds(rows, count, charged, deadline),
                                         scoring);
                         Hits hits = search.run(Math.min(rows.size(), view.counts().live()), memory);
                         if (hits != null) return hits;
@@ -92,6 +98,16 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
             return candidates.ids().size() * perRow <= SHORT_COMPONENTS;
         }
         return false;
+    }
+
+    private Ids firstIds(FilteredRows rows, int count, RequestMemory memory, Deadline deadline) {
+        var range =
+                new IdOrder.Range(
+                        new BytesRef(), null, count, Long.MAX_VALUE, /* withTombstones= */ false);
+        IdOrder.Page page =
+                views.runOnPool(
+                        rows.view(), memory, deadline, () -> IdOrder.select(rows, range, memory));
+        return Ids.of(page.rows().keySet().stream().map(RowKey::id).toList());
     }
 
     private Hits nearest(

@@ -198,6 +198,8 @@ class IndexedScoringIT {
                 Hits hits = score(request.approximately(0));
                 scored[query] = resources.scoredRows.sum();
                 assertSame(hits, score(request.among(Candidates.of(hits.ids()))));
+                // Most hits tie at 0, so any other choice of them would repeat rows across pages.
+                if (kind.objective instanceof Objective.Context) assertSame(hits, score(request));
                 for (float score : hits.scores()) found += score >= least ? 1 : 0;
             }
             Arrays.sort(scored);

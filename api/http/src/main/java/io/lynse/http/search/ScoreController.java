@@ -55,6 +55,7 @@ final class ScoreController {
             Deadline deadline) {
         CollectionName name = body.collection();
         var window = HitWindow.of(context.limits(), body);
+        reading.skipping(window.offset());
         ScoreStrategy strategy = ScoreStrategy.read(body);
         Candidates candidates = FormulaJson.withScores(body, candidates(body.idsOrNull("ids")));
         var request =

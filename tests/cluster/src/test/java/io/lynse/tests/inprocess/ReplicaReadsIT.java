@@ -263,6 +263,13 @@ class ReplicaReadsIT {
                     replicaReads(replica, () -> qdrant(replica).post(query, page3).orFail(query));
             assertThat(List.of(second, third)).containsOnly(first);
             servedByReplica.add(first);
+            var examples = Map.of("positive", List.of(vector), "strategy", "best_score");
+            var recommend = Map.of("query", Map.of("recommend", examples), "offset", 10);
+            assertThat(
+                            replicaReads(
+                                    replica,
+                                    () -> qdrant(replica).post(query, recommend).orFail(query)))
+                    .isEqualTo(first);
             String fromPrimary = "/search?read_from=primary";
             assertThat(replicaReads(replica, () -> replica.api().call(fromPrimary, page1)))
                     .isZero();

@@ -82,7 +82,7 @@ record ProbePlan(
                             metric,
                             DISCOVER_DEPTH,
                             similarity -> score(scorer, i -> i == 0 ? similarity : i % 2));
-            case Objective.Context _ -> ofContext(vectors, metric);
+            case Objective.Context _ -> null;
         };
     }
 
@@ -130,20 +130,6 @@ record ProbePlan(
         if (total < TOTAL_WEIGHT_MIN * magnitude) return null;
         return ofProbe(
                 sum(vectors, metric, i -> weights.get(i) / total), metric, depth, SAME_ORDER);
-    }
-
-    /**
-     * Searches far on the positive side of all pairs. Any row with a score of 0 is among the best.
-     */
-    private static @Nullable ProbePlan ofContext(List<float[]> vectors, Metric metric) {
-        double share = 2.0 / vectors.size();
-        // For a distance, the direction starts at the mean of the positive examples.
-        double positive = isLinear(metric) ? share : 2 * share;
-        return ofProbe(
-                sum(vectors, metric, i -> i % 2 == 0 ? positive : -share),
-                metric,
-                SUM_DEPTH,
-                _ -> 0);
     }
 
     /** Returns null if the examples cancel each other, or if their sum overflows. */

@@ -7,6 +7,8 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.score.Candidates;
+import io.lynse.model.score.Objective;
+import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.VectorScorer;
 
@@ -23,9 +25,10 @@ import java.util.List;
  * is therefore missed only if the index misses it in an ordinary search, and difficult examples
  * cost time instead of recall.
  *
- * <p>Both functions must read the rows that match the request's filter, in the same view.
+ * <p>All functions must read the rows that match the request's filter, in the same view.
  */
-public record ProbeSearch(ScoreRequest request, Neighbors neighbors, Scoring scoring) {
+public record ProbeSearch(
+        ScoreRequest request, Neighbors neighbors, FirstIds firstIds, Scoring scoring) {
 
     /** Up to this number of selected rows, a scan is preferred because it is exact. */
     private static final int SCANNED_ROWS_MAX = 2_048;
@@ -40,10 +43,16 @@ public record ProbeSearch(ScoreRequest request, Neighbors neighbors, Scoring sco
     private static final long ID_BYTES = 128;
 
     private static final int DEPTH_GROWTH = 4;
+    private static final int CONTEXT_DEPTH = 128;
 
     /** Searches the scorer's vector field. */
     public interface Neighbors {
         Hits nearest(Query query, RequestMemory memory);
+    }
+
+    /** Returns the smallest ids of the live rows. */
+    public interface FirstIds {
+        Ids first(int count, RequestMemory memory);
     }
 
     /** Scores the candidates of a request. */
@@ -58,18 +67,33 @@ public record ProbeSearch(ScoreRequest request, Neighbors neighbors, Scoring sco
      */
     public @Nullable Hits run(long selected, RequestMemory memory) {
         if (request.k() == 0 || selected <= SCANNED_ROWS_MAX) return null;
+        long candidatesMax = Math.min(CANDIDATES_MAX, selected / ROWS_PER_CANDIDATE);
+        if (request.scorer() instanceof VectorScorer scorer
+                && scorer.objective() instanceof Objective.Context
+                && scorer.vectors().getFirst() instanceof QueryVector.Dense)
+            return deepen(CONTEXT_DEPTH, candidatesMax, this::findFirstSatisfying, memory);
         ProbePlan plan =
                 request.scorer() instanceof VectorScorer scorer ? ProbePlan.of(scorer) : null;
         if (plan == null) return null;
-        long depthMax =
-                Math.min(CANDIDATES_MAX, selected / ROWS_PER_CANDIDATE) / plan.probes().size();
+        return deepen(
+                plan.depthMin(),
+                candidatesMax / plan.probes().size(),
+                (depth, scratch) -> findBest(plan, depth, scratch),
+                memory);
+    }
+
+    private interface Round {
+        @Nullable Ids findBest(int depth, RequestMemory memory);
+    }
+
+    private @Nullable Hits deepen(int depthMin, long depthMax, Round round, RequestMemory memory) {
         // One further hit keeps the bound below the k-th score in spite of rounding.
-        for (long depth = Math.max(request.k() + 1L, plan.depthMin());
+        for (long depth = Math.max(request.k() + 1L, depthMin);
                 depth <= depthMax;
                 depth *= DEPTH_GROWTH) {
             Ids best;
             try (RequestMemory scratch = memory.sibling()) {
-                best = findBest(plan, (int) depth, scratch);
+                best = round.findBest((int) depth, scratch);
             }
             if (best != null) return scoring.score(request.among(Candidates.of(best)), memory);
         }
@@ -96,7 +120,19 @@ public record ProbeSearch(ScoreRequest request, Neighbors neighbors, Scoring sco
             bound = Math.max(bound, plan.boundAfter(hits.scores()[depth - 1]));
         }
         Ids ids = Ids.of(List.copyOf(found));
-        if (bound == Double.NEGATIVE_INFINITY) return ids;
+        return bound == Double.NEGATIVE_INFINITY ? ids : bestIfAtLeast(bound, ids, memory);
+    }
+
+    /**
+     * All rows that satisfy a context tie at the best score, 0, so the result is those with the
+     * smallest ids. A graph would find others for each k, and the pages of a query would overlap.
+     */
+    private @Nullable Ids findFirstSatisfying(int depth, RequestMemory memory) {
+        memory.countHeap(ID_BYTES * depth);
+        return bestIfAtLeast(0, firstIds.first(depth, memory), memory);
+    }
+
+    private @Nullable Ids bestIfAtLeast(double bound, Ids ids, RequestMemory memory) {
         int k = request.k();
         Hits best =
                 scoring.score(
