@@ -664,7 +664,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound or Unavailable
      */
     public String indexReport(CollectionId id) {
-        boolean isComplete = storedIndexes(id).isComplete();
+        boolean isComplete = !storedIndexes(id).lacksDeclared();
         return indexProgress(id).text(isComplete ? "" : CollectionPart.LACKS_FIELD_INDEXES);
     }
 

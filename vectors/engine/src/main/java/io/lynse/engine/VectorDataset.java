@@ -83,6 +83,10 @@ final class VectorDataset implements Dataset {
                         bytes ->
                                 Watermarks.orDefaults(settings.diskWatermarks(), disk)
                                         .fits(disk.freeBytes(), bytes),
+                        bytes ->
+                                disk.freeBytes() - bytes
+                                        >= Watermarks.orDefaults(settings.diskWatermarks(), disk)
+                                                .softFreeBytes(),
                         resources.filters::clear);
         indexing =
                 new IndexScheduler(

@@ -14,6 +14,7 @@ import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.SidecarDirectory;
 import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.postings.IndexFile;
+import io.lynse.engine.read.StampIndex;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
@@ -22,6 +23,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.field.Fields;
 import io.lynse.model.page.RowScope;
 import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.log.LogSettings;
 
 import org.apache.lucene.index.IndexWriter;
@@ -242,6 +244,23 @@ class IndexFilesIT {
         disk.freeBytes = disk.totalBytes();
         await().until(indexes()::isComplete);
         assertThat(test.engine().indexProgress(id).problem()).isNull();
+    }
+
+    @Test
+    void anUndeclaredIndexYieldsToALowDiskWithoutAProblem() throws IOException {
+        writeSegments(1);
+        test.close();
+        var disk = new AdjustableDisk();
+        disk.freeBytes = Watermarks.of(disk.totalBytes()).softFreeBytes();
+        test = new TestEngine(settings, LogSettings.DEFAULT, FlushObserver.NONE, disk);
+        indexes().declare(Set.of(StampIndex.KEY));
+        await().until(indexes()::isComplete);
+
+        count("n = 1");
+        count("n = 2");
+
+        await().until(() -> test.engine().indexReport(id).equals("exact"));
+        assertThat(indexFiles()).as("the sparse index and the declared one").hasSize(2);
     }
 
     /** An earlier release shows the files to Lucene, as this writer does. */

@@ -172,14 +172,22 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         return isLoaded && missing().isEmpty();
     }
 
-    /** Adds the state of these indexes to the progress of the vector indexes. */
+    public boolean lacksDeclared() {
+        return missing().stream().anyMatch(index -> wanted.isDeclared(index.key));
+    }
+
+    /**
+     * Adds the state of these indexes to the progress of the vector indexes. An undeclared index
+     * that cannot be built is no problem, because no request could remove it.
+     */
     public IndexState addTo(IndexState vectors, long liveRows) {
-        if (isComplete()) return vectors;
+        IndexState.Problem failure = problem;
+        if (isComplete() || (failure != null && !lacksDeclared())) return vectors;
         return new IndexState(
                 IndexState.Phase.BUILDING,
                 liveRows,
                 vectors.linked(),
-                vectors.problem() == null ? problem : vectors.problem());
+                vectors.problem() == null ? failure : vectors.problem());
     }
 
     /** Returns the number of rows that builds have read, once for each index. */
@@ -357,6 +365,9 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
             problem = null;
             return;
         }
+        List<MissingIndex> declared =
+                missing.stream().filter(index -> wanted.isDeclared(index.key)).toList();
+        if (!declared.isEmpty()) missing = declared;
         // An index that always fails must not block the others.
         MissingIndex next = missing.get(failures % missing.size());
         SegmentIndexFiles files = next.segment.files;
@@ -410,7 +421,9 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                 new IndexFileBuilder(
                         key,
                         files,
-                        resources.hasSpaceFor(),
+                        wanted.isDeclared(key)
+                                ? resources.hasSpaceFor()
+                                : resources.hasSpareSpaceFor(),
                         checkpoint,
                         IndexFileBuilder.RUN_BYTES_MAX)) {
             int row = 0;

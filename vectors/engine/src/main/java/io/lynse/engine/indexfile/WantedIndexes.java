@@ -34,6 +34,10 @@ final class WantedIndexes<K> {
         return true;
     }
 
+    synchronized boolean isDeclared(K key) {
+        return declared.contains(key);
+    }
+
     /** Wants an index without a declaration. Returns false if it was wanted, or has no room. */
     synchronized boolean add(K key, long nowNanos) {
         if (recordUse(key, nowNanos)) return false;
