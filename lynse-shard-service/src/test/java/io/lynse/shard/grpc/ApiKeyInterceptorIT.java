@@ -50,7 +50,7 @@ class ApiKeyInterceptorIT {
     @ValueSource(strings = {"", "sesam", "sesamee", "Sesame", "nex", "sesame,next"})
     void everyMethodRejectsMissingOrWrongKey(@Nullable String wrong) throws IOException {
         try (var shard = RunningShard.open(directory, KEYS, wrong)) {
-            assertThat(methods()).hasSize(39 + 7 + 5 + 4 + 1);
+            assertThat(methods()).hasSize(40 + 7 + 5 + 4 + 1);
             for (MethodDescriptor<?, ?> method : methods()) {
                 var rejected =
                         catchThrowableOfType(
@@ -110,6 +110,7 @@ class ApiKeyInterceptorIT {
         return switch (String.valueOf(method.getBareMethodName())) {
             case "QueryEvents" -> List.of(Status.Code.UNIMPLEMENTED); // this node has no streams
             case "UploadCheckpoint" -> List.of(Status.Code.FAILED_PRECONDITION); // and no store
+            case "DeclareIndexes" -> List.of(Status.Code.FAILED_PRECONDITION); // and no group
             default ->
                     List.of(
                             Status.Code.INVALID_ARGUMENT,

@@ -42,6 +42,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -459,8 +460,12 @@ class SnapshotRoutesIT {
 
     private static List<JsonNode> contents(Api api, String collection) throws IOException {
         String path = "/collections/" + collection;
+        // The members of a loaded collection build its index files in the background.
         return List.of(
-                call(api, "GET " + path, ""),
+                await().pollDelay(Duration.ZERO)
+                        .until(
+                                () -> call(api, "GET " + path, ""),
+                                info -> info.required("status").asString().equals("green")),
                 call(api, "POST " + path + "/points/scroll", "{'with_vector':true}"));
     }
 
