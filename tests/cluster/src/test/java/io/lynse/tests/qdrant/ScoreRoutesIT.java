@@ -102,7 +102,10 @@ class ScoreRoutesIT {
         }
     }
 
-    /** All rows tie. A scan returns the first id, and a search finds only the longest vectors. */
+    /**
+     * A huge example rounds all scores to 1. A scan returns the first id, and a search finds only
+     * the longest vectors.
+     */
     @ParameterizedTest
     @EnumSource(Layout.class)
     void theNativeRouteIsExactUnlessTheRequestOptsOut(Layout layout, SharedLayouts layouts)
@@ -112,11 +115,11 @@ class ScoreRoutesIT {
         try {
             write(api, "/required_collection", "'dim':2");
             write(api, "/add", rowsOnALine());
-            String context = "'strategy':'context','positive':[[1,0]],'negative':[[0,1]],'k':1";
+            String tied = "'strategy':'best_score','positive':[[1e12,0]],'k':1";
             String recommend = "'strategy':'best_score','positive':[[1,0],[0,1]],'k':3";
 
-            assertThat(score(api, context).params().at("/items/ids/0").asInt()).isOne();
-            assertThat(score(api, context + ",'exact':false").params().at("/items/ids/0").asInt())
+            assertThat(score(api, tied).params().at("/items/ids/0").asInt()).isOne();
+            assertThat(score(api, tied + ",'exact':false").params().at("/items/ids/0").asInt())
                     .isGreaterThan(8_000);
             assertThat(
                             score(api, recommend + ",'exact':false,'nprobe':100")
@@ -136,7 +139,8 @@ class ScoreRoutesIT {
         send(qdrant, "PUT", path, "{'vectors':{'size':2,'distance':'Dot'}}").orFail("create");
         send(qdrant, "PUT", path + "/points?wait=true", "{'batch':{" + rowsOnALine() + "}}")
                 .orFail("upsert");
-        String query = "{'query':{'context':[{'positive':[1,0],'negative':[0,1]}]},'limit':1";
+        String query =
+                "{'query':{'recommend':{'positive':[[1e12,0]],'strategy':'best_score'}},'limit':1";
 
         JsonNode approximate = send(qdrant, "POST", path + "/points/query", query + "}").json();
         JsonNode exact =
