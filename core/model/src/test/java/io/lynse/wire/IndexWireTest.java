@@ -35,9 +35,11 @@ class IndexWireTest {
                 if (parameter.appliesTo(mode.family())) {
                     values.put(
                             parameter,
-                            parameter == IndexParameter.ALPHA
-                                    ? (Number) 1.25
-                                    : (Number) (7 + values.size()));
+                            switch (parameter) {
+                                case ALPHA -> 1.25;
+                                case ON_DISK -> 1;
+                                default -> 7 + values.size();
+                            });
                 }
             }
             var parameters = new IndexParameters(values);

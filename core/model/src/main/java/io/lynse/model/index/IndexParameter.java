@@ -26,7 +26,9 @@ public enum IndexParameter {
     N_CLUSTERS(1, Integer.MAX_VALUE, Family.IVF, Family.SPANN),
     N_CENTROIDS(1, Integer.MAX_VALUE, Family.IVF, Family.SPANN),
     NPROBE(1, Integer.MAX_VALUE, Family.IVF, Family.SPANN),
-    REPLICA_COUNT(1, Integer.MAX_VALUE, Family.SPANN);
+    REPLICA_COUNT(1, Integer.MAX_VALUE, Family.SPANN),
+    /** With 1, the graph stays memory-mapped, and searches traverse it with one-bit codes. */
+    ON_DISK(0, 1, Family.HNSW, Family.DISKANN);
 
     private static final double REAL_MIN = 1;
 
@@ -63,6 +65,11 @@ public enum IndexParameter {
         return families.contains(family);
     }
 
+    /** Returns whether JSON has a boolean for the parameter, which is stored as 0 or 1. */
+    boolean isFlag() {
+        return this == ON_DISK;
+    }
+
     boolean isInteger() {
         return integer;
     }
@@ -84,6 +91,7 @@ public enum IndexParameter {
 
     /** Describes the valid values, for error messages. */
     String requirement() {
+        if (isFlag()) return text() + " must be true or false";
         return integer
                 ? text() + " must be an integer between " + min + " and " + max
                 : text() + " must be a finite value >= " + REAL_MIN;

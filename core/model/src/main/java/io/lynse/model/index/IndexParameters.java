@@ -26,6 +26,8 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
                     if (!parameter.allows(value)) {
                         throw new IllegalArgumentException(parameter.requirement() + ": " + value);
                     }
+                    // A cleared flag is the default, so that it needs no newer format version.
+                    if (parameter.isFlag() && value.intValue() == 0) return;
                     checked.put(
                             parameter,
                             parameter.isInteger()
@@ -57,6 +59,10 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
                                                                     + name
                                                                     + "'"));
                     if (value == null || !parameter.appliesTo(mode.family())) return;
+                    if (parameter.isFlag() && value instanceof Boolean set) {
+                        values.put(parameter, set ? 1 : 0);
+                        return;
+                    }
                     if (!parameter.allows(value)) {
                         throw invalid(name, parameter.requirement() + ": " + value);
                     }
