@@ -49,8 +49,14 @@ public final class FormatLevel {
     /** Also packs in the object store. Only the finalization of an upgrade starts them. */
     public static final int PACKS = 11;
 
+    /**
+     * Also the removal of vectors from a collection, and the index parameter {@code on_disk}. Only
+     * the finalization of an upgrade starts them.
+     */
+    public static final int VECTOR_STORAGE = 12;
+
     /** The level of this build. */
-    public static final int LATEST = PACKS;
+    public static final int CURRENT = VECTOR_STORAGE;
 
     private FormatLevel() {}
 }

@@ -8,7 +8,8 @@ public enum Release {
     V0_2("0.2.0", FormatLevel.ATTACHMENTS),
     V0_3("0.3.0", FormatLevel.LOG_LIFECYCLE),
     V0_4("0.4.0", FormatLevel.RESHARDING),
-    V0_5("0.5.0", FormatLevel.PACKS);
+    V0_5("0.5.0", FormatLevel.PACKS),
+    V0_6("0.6.0", FormatLevel.VECTOR_STORAGE);
 
     private final String version;
     private final int formatLevel;

@@ -50,11 +50,11 @@ public final class ClusterUpgrade implements Upgrade {
     @Override
     public boolean finalizeUpgrade(Deadline deadline) {
         ClusterImage image = authority.confirmedImage(deadline);
-        if (image.formatLevel() >= FormatLevel.LATEST) return false;
+        if (image.formatLevel() >= FormatLevel.CURRENT) return false;
         LevelSurvey survey = LevelSurvey.take(nodes(image), image.topology() != null, shards);
         Optional<LynseError> obstacle = obstacle(survey, image.coordinators().values());
         if (obstacle.isPresent()) throw new LynseException(obstacle.get());
-        authority.propose(new Command.RaiseFormatLevel(FormatLevel.LATEST), deadline);
+        authority.propose(new Command.RaiseFormatLevel(FormatLevel.CURRENT), deadline);
         return true;
     }
 
@@ -75,9 +75,9 @@ public final class ClusterUpgrade implements Upgrade {
     /** Returns an error that names every process that is outdated or unreachable. */
     static Optional<LynseError> obstacle(
             LevelSurvey survey, Collection<CoordinatorImage> coordinators) {
-        var outdated = new ArrayList<>(survey.below(FormatLevel.LATEST));
+        var outdated = new ArrayList<>(survey.below(FormatLevel.CURRENT));
         coordinators.stream()
-                .filter(each -> each.formatLevel() < FormatLevel.LATEST)
+                .filter(each -> each.formatLevel() < FormatLevel.CURRENT)
                 .map(each -> "the coordinator " + each.uri())
                 .distinct()
                 .forEach(outdated::add);

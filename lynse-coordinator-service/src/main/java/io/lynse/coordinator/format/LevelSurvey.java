@@ -81,6 +81,6 @@ public record LevelSurvey(SortedMap<String, OptionalInt> levels) {
     int commonLevel() {
         return levels.values().stream()
                 .mapToInt(level -> level.orElse(FormatLevel.VECTORS))
-                .reduce(FormatLevel.LATEST, Math::min);
+                .reduce(FormatLevel.CURRENT, Math::min);
     }
 }

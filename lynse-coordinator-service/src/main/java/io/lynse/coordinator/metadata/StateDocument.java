@@ -194,14 +194,14 @@ public final class StateDocument {
     }
 
     private static boolean isRecordable(int level) {
-        return level >= FormatLevel.ATTACHMENTS && level <= FormatLevel.LATEST;
+        return level >= FormatLevel.ATTACHMENTS && level <= FormatLevel.CURRENT;
     }
 
     /** Returns whether a newer release wrote the document. */
     static boolean isNewer(JsonNode document) {
         return document.path("format").asString("").equals(FORMAT)
                 && (document.path("version").asInt(0) > VERSION_WITH_LEVEL
-                        || document.path("format_level").asInt(0) > FormatLevel.LATEST);
+                        || document.path("format_level").asInt(0) > FormatLevel.CURRENT);
     }
 
     /**

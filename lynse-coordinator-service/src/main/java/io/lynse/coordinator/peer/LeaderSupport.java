@@ -34,7 +34,7 @@ public final class LeaderSupport {
         } else if (path.equals("/cluster/set-replication-factor")) {
             require(image, FormatLevel.RESHARDING, "changes of the replication factor");
         } else if (path.equals("/cluster/finalize-upgrade") && !hasCurrentLeader(image)) {
-            require(image, FormatLevel.LATEST, "finalize-upgrade");
+            require(image, FormatLevel.CURRENT, "finalize-upgrade");
         }
     }
 
@@ -44,7 +44,7 @@ public final class LeaderSupport {
                 .anyMatch(
                         each ->
                                 each.process().equals(image.lease().holder())
-                                        && each.formatLevel() >= FormatLevel.LATEST);
+                                        && each.formatLevel() >= FormatLevel.CURRENT);
     }
 
     static void require(ClusterImage image, int level, String feature) {

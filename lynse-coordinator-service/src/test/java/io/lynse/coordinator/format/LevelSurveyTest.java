@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 class LevelSurveyTest {
-    private static final OptionalInt CURRENT = OptionalInt.of(FormatLevel.LATEST);
+    private static final OptionalInt CURRENT = OptionalInt.of(FormatLevel.CURRENT);
     private static final OptionalInt OLDER = OptionalInt.of(FormatLevel.RESHARDING);
     private static final OptionalInt DOWN = OptionalInt.empty();
 
@@ -36,7 +36,7 @@ class LevelSurveyTest {
     @Test
     void aNewClusterStartsAtTheLevelOfItsOldestNode() {
         assertThat(new InitialLevel(() -> survey(CURRENT, CURRENT)).getAsInt())
-                .isEqualTo(FormatLevel.LATEST);
+                .isEqualTo(FormatLevel.CURRENT);
         assertThat(new InitialLevel(() -> survey(CURRENT, OLDER)).getAsInt())
                 .isEqualTo(FormatLevel.RESHARDING);
     }

@@ -193,7 +193,7 @@ class CoordinatorLivenessTest {
                                         process,
                                         "http://" + process.coordinator() + ":1",
                                         times,
-                                        FormatLevel.LATEST)));
+                                        FormatLevel.CURRENT)));
         liveness.observe(image, now);
     }
 

@@ -29,17 +29,18 @@ final class StandaloneUpgrade implements Upgrade {
     @Override
     public Optional<UpgradeStatus> status() {
         if (membership.state().persistent().assignment() != null) return Optional.empty();
-        if (membership.isFinalized()) return Optional.of(new UpgradeStatus(FormatLevel.LATEST));
+        int level = Math.max(LEVEL_MIN, membership.finalizedLevel());
+        if (level == FormatLevel.CURRENT) return Optional.of(new UpgradeStatus(level));
         if (membership.isRestoring() || engine.quarantine() != null) return Optional.empty();
-        return Optional.of(new UpgradeStatus(Math.max(LEVEL_MIN, engine.catalog().formatLevel())));
+        return Optional.of(new UpgradeStatus(Math.max(level, engine.catalog().formatLevel())));
     }
 
     @Override
     public synchronized boolean finalizeUpgrade(Deadline deadline) {
         membership.requireStandalone("finalize the upgrade");
-        if (membership.isFinalized()) return false;
-        membership.setFinalized(true);
-        events.add(ClusterEvent.ofFormatLevel(FormatLevel.LATEST));
+        if (membership.finalizedLevel() == FormatLevel.CURRENT) return false;
+        membership.setFinalizedLevel(FormatLevel.CURRENT);
+        events.add(ClusterEvent.ofFormatLevel(FormatLevel.CURRENT));
         return true;
     }
 }

@@ -13,6 +13,7 @@ import io.lynse.maintenance.retention.StreamDrops;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.BlockExpiry;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
 import io.lynse.model.SkippedEvents;
 import io.lynse.query.api.DeletionTarget;
@@ -106,7 +107,7 @@ public final class StandaloneLogBackend
 
     /** No request asks for content ids, so they must not be what prevents a rollback. */
     private boolean allowsIds(Ingest ingest) {
-        return membership.isFinalized()
+        return membership.finalizedLevel() >= FormatLevel.LOKI
                 || ingest.parts().stream().noneMatch(part -> part.idKind() == IdKind.CONTENT)
                 || shard.streams().usesContentIds();
     }

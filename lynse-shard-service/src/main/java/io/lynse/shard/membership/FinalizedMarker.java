@@ -12,30 +12,39 @@ import java.nio.file.Path;
  * only with its first write, because it may still be restored or join a cluster. Thread-safe.
  */
 final class FinalizedMarker {
-    private final Path file;
-    private volatile boolean finalized;
+    private final Path directory;
+    private volatile int level = FormatLevel.VECTORS;
 
     FinalizedMarker(Path directory, boolean isNew) {
-        file = directory.resolve("finalized-" + FormatLevel.PACKS);
-        finalized = isNew || Files.exists(file);
-    }
-
-    boolean isSet() {
-        return finalized;
-    }
-
-    /** Stores the value durably, or throws UncheckedIOException. */
-    synchronized void set(boolean value) {
-        if (value) {
-            AtomicFile.write(file, new byte[0]);
-        } else if (Files.exists(file)) {
-            AtomicFile.delete(file);
+        this.directory = directory;
+        for (int each = FormatLevel.PACKS; each <= FormatLevel.CURRENT; each++) {
+            if (isNew || Files.exists(file(each))) level = each;
         }
-        finalized = value;
     }
 
-    /** Stores the value of a new directory. */
+    int level() {
+        return level;
+    }
+
+    /** Stores the level durably, or throws UncheckedIOException. */
+    synchronized void set(int value) {
+        // Each release looks for the file of its own level.
+        for (int each = FormatLevel.PACKS; each <= FormatLevel.CURRENT; each++) {
+            if (each <= value) {
+                AtomicFile.write(file(each), new byte[0]);
+            } else if (Files.exists(file(each))) {
+                AtomicFile.delete(file(each));
+            }
+        }
+        level = value;
+    }
+
+    /** Stores the level of a new directory. */
     synchronized void persist() {
-        if (finalized && !Files.exists(file)) set(true);
+        if (level >= FormatLevel.PACKS && !Files.exists(file(level))) set(level);
+    }
+
+    private Path file(int of) {
+        return directory.resolve("finalized-" + of);
     }
 }

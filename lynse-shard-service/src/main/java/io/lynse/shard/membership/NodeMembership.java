@@ -138,16 +138,16 @@ public final class NodeMembership {
         return clusterSupportsPacks;
     }
 
-    /** Returns whether a standalone node may write the formats that no request asks for. */
-    public boolean isFinalized() {
-        return finalized.isSet();
+    /** Returns the format level that a finalization has enabled on a standalone node, or 0. */
+    public int finalizedLevel() {
+        return finalized.level();
     }
 
-    /** Stores {@link #isFinalized} durably. Only the restore of an empty node may clear it. */
-    public void setFinalized(boolean value) {
+    /** Stores {@link #finalizedLevel} durably. Only the restore of an empty node may lower it. */
+    public void setFinalizedLevel(int level) {
         stateLock.lock();
         try {
-            finalized.set(value);
+            finalized.set(level);
             // Without a membership file, the next start would take the directory for a new one.
             file.write(state.persistent());
         } finally {

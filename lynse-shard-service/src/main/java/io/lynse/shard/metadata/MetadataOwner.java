@@ -512,7 +512,7 @@ public final class MetadataOwner implements AutoCloseable {
     public OwnerReport describe() {
         var out =
                 OwnerReport.newBuilder()
-                        .setFormatLevel(FormatLevel.LATEST)
+                        .setFormatLevel(FormatLevel.CURRENT)
                         .setNodeId(raft.getId().toString())
                         .setDeparture(shutdownOrder.state());
         RaftGroupId group = group().orElse(null);

@@ -30,10 +30,10 @@ public final class SnapshotFormatCheck {
         try (Stream<Path> files = Files.walk(directory, SNAPSHOT_DEPTH)) {
             for (Path file : files.filter(SnapshotFormatCheck::isSnapshot).toList()) {
                 int level = formatLevel(file);
-                if (level > FormatLevel.LATEST && !failsChecksum(file)) {
+                if (level > FormatLevel.CURRENT && !failsChecksum(file)) {
                     throw new StorageOpenException(
                             "the cluster metadata %s has format level %d, but this build supports level %d; run a newer version of Lynse"
-                                    .formatted(file, level, FormatLevel.LATEST));
+                                    .formatted(file, level, FormatLevel.CURRENT));
                 }
             }
         }

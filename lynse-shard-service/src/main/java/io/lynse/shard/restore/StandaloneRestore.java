@@ -2,6 +2,7 @@ package io.lynse.shard.restore;
 
 import io.lynse.backend.status.RestoreSummary;
 import io.lynse.config.settings.RestoreSettings;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -183,7 +184,8 @@ public final class StandaloneRestore implements AutoCloseable {
         source = state;
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
         // A node of an older release may still use the prefix, and could not read packs.
-        membership.setFinalized(manifest != null && manifest.hasPacks());
+        membership.setFinalizedLevel(
+                manifest != null && manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS);
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
             return; // The backup of an empty node.
         AtomicFile.write(marker(), new byte[0]);

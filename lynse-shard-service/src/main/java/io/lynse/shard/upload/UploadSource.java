@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -76,7 +77,9 @@ final class UploadSource implements AutoCloseable {
 
     /** Returns whether the upgrade that has added packs is finalized. */
     boolean allowsPacks() {
-        return assignment() == null ? membership.isFinalized() : membership.clusterSupportsPacks();
+        return assignment() == null
+                ? membership.finalizedLevel() >= FormatLevel.PACKS
+                : membership.clusterSupportsPacks();
     }
 
     /** Returns whether another member can take over with intact data. */

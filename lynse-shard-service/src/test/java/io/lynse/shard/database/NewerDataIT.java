@@ -106,9 +106,9 @@ class NewerDataIT {
     @Test
     void raftSnapshot() throws IOException {
         Path file = Files.createDirectories(directory.resolve("group/sm")).resolve("snapshot.1_20");
-        Files.write(file, snapshot(FormatLevel.LATEST));
+        Files.write(file, snapshot(FormatLevel.CURRENT));
         SnapshotFormatCheck.requireSupported(directory);
-        Files.write(file, snapshot(FormatLevel.LATEST + 1));
+        Files.write(file, snapshot(FormatLevel.CURRENT + 1));
 
         assertRefused(() -> SnapshotFormatCheck.requireSupported(directory), file);
     }
@@ -136,9 +136,9 @@ class NewerDataIT {
     void aCorruptVersionIsNotMistakenForANewerRelease() throws IOException {
         Files.writeString(directory.resolve("placement"), "LYNSEPLACEMENT3\n1\n1\n00000000\n");
         Path snapshots = Files.createDirectories(directory.resolve("metadata/group/sm"));
-        Path file = Files.write(snapshots.resolve("snapshot.1_20"), snapshot(FormatLevel.LATEST));
+        Path file = Files.write(snapshots.resolve("snapshot.1_20"), snapshot(FormatLevel.CURRENT));
         MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-        Files.write(file, snapshot(FormatLevel.LATEST + 1));
+        Files.write(file, snapshot(FormatLevel.CURRENT + 1));
 
         assertThatCode(() -> HostDirectory.requireSupported(directory)).doesNotThrowAnyException();
     }

@@ -36,7 +36,7 @@ public final class UpgradeController {
             audit("done");
             return Envelope.of()
                     .with("changed", changed)
-                    .with("oldest_release", Release.oldestWith(FormatLevel.LATEST).version());
+                    .with("oldest_release", Release.oldestWith(FormatLevel.CURRENT).version());
         } catch (RuntimeException failed) {
             audit("failed: " + failed.getMessage());
             throw failed;

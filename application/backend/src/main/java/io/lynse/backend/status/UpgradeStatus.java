@@ -14,7 +14,7 @@ import java.util.Map;
 public record UpgradeStatus(int formatLevel) {
     /** Returns whether every format of this build is enabled. */
     public boolean isFinalized() {
-        return formatLevel >= FormatLevel.LATEST;
+        return formatLevel >= FormatLevel.CURRENT;
     }
 
     public Release oldestRelease() {

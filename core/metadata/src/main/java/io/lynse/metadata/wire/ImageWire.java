@@ -115,7 +115,7 @@ public final class ImageWire {
     }
 
     public static ClusterImage image(MetadataImage message) {
-        if (message.getFormatLevel() > FormatLevel.LATEST) {
+        if (message.getFormatLevel() > FormatLevel.CURRENT) {
             throw new IllegalArgumentException(
                     "the metadata has format level "
                             + message.getFormatLevel()

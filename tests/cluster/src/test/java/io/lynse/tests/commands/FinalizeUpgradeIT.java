@@ -72,6 +72,20 @@ class FinalizeUpgradeIT {
     }
 
     @Test
+    void aStandaloneNodeKeepsTheFinalizationOfAnEarlierRelease() throws IOException {
+        try (Server fresh = Server.node(directory.resolve("a"))) {
+            fresh.api().call("/create_database", Map.of("database_name", "first"));
+        }
+        Files.delete(directory.resolve("a/finalized-" + FormatLevel.VECTOR_STORAGE));
+        try (Server upgraded = node("a", store())) {
+            assertThat(uploadsPacks(upgraded.api())).isTrue();
+            assertThat(new Commands(upgraded.api()).run("status"))
+                    .contains("can run: 0.5.0", PENDING);
+            assertFinalizes(upgraded);
+        }
+    }
+
+    @Test
     void aClusterAndItsRestoreHoldTheirFormats() throws IOException {
         try (var nodes = new ShardNodes(directory.resolve("a"), List.of(store()))) {
             Path config = ClusterJson.write(directory, nodes.uris());
@@ -130,7 +144,7 @@ class FinalizeUpgradeIT {
         await().atMost(Server.TIMEOUT).until(() -> uploadsPacks(api));
         assertThat(mergesBatches(server)).isTrue();
         assertThat(storedOfTwoPushes(api, "finalized")).isOne();
-        assertThat(lynse.run("status")).contains("can run: 0.5.0").doesNotContain(PENDING);
+        assertThat(lynse.run("status")).contains("can run: 0.6.0").doesNotContain(PENDING);
         await().atMost(Server.TIMEOUT)
                 .until(
                         () ->
@@ -174,7 +188,8 @@ class FinalizeUpgradeIT {
 
     /** Makes the directory look like one of release 0.4.0. */
     private void removeMarker() throws IOException {
-        Files.delete(directory.resolve("a/finalized-" + FormatLevel.PACKS));
+        for (int level = FormatLevel.PACKS; level <= FormatLevel.CURRENT; level++)
+            Files.delete(directory.resolve("a/finalized-" + level));
     }
 
     private Server node(String name, Map<String, ?> settings) {

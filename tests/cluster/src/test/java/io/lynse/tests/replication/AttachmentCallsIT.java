@@ -183,7 +183,7 @@ class AttachmentCallsIT {
                             ProbeOutcome.Responded.class,
                             probe ->
                                     assertThat(probe.report().formatLevel())
-                                            .isEqualTo(FormatLevel.LATEST));
+                                            .isEqualTo(FormatLevel.CURRENT));
             node.updateTransport(
                     new ProbeOutcome.NoResponse(
                             "the gRPC port is blocked", ProbeOutcome.Contact.NONE),

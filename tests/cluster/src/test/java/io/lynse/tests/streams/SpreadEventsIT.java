@@ -168,7 +168,7 @@ class SpreadEventsIT {
         retireOldCoordinator();
         standby.api().call(FINALIZE, Map.of());
         awaitImage(SpreadEventsIT::hasSlices);
-        assertThat(authority(leader).image().formatLevel()).isEqualTo(FormatLevel.LATEST);
+        assertThat(authority(leader).image().formatLevel()).isEqualTo(FormatLevel.CURRENT);
         for (int batch = 0; batch < BATCHES; batch++)
             SpreadProtocol.LOKI.store(
                     via(standby, "early"), batch(batch), now.minusSeconds(batch), HOST, null);

@@ -126,7 +126,7 @@ class AllFeaturesUpgradeRun {
             restart(2, previous, load);
             restart(2, current, load);
             cluster.node(0).api().callWithRetry("/cluster/finalize-upgrade", Map.of());
-            await().atMost(TIMEOUT).until(() -> formatLevel() == FormatLevel.LATEST);
+            await().atMost(TIMEOUT).until(() -> formatLevel() == FormatLevel.CURRENT);
             added.continueAfterFinalization();
             await("a restore point with packs")
                     .atMost(TIMEOUT)

@@ -89,7 +89,7 @@ class RollbackUpgradeRun {
                         .pollInterval(Duration.ofSeconds(1))
                         .until(() -> hasPacks(directory));
                 load.awaitProgress();
-                for (Node node : cluster.nodes()) assertOldestRelease(node, "0.5.0");
+                for (Node node : cluster.nodes()) assertOldestRelease(node, "0.6.0");
                 System.out.printf(
                         "upgrade, rollback and finalization: %d requests%n", load.requests());
             }
@@ -125,7 +125,7 @@ class RollbackUpgradeRun {
             rows.add(4);
             backUp(node, directory, "finalized");
             assertThat(hasPacks(directory)).isTrue();
-            assertOldestRelease(node, "0.5.0");
+            assertOldestRelease(node, "0.6.0");
             verifyAll();
         }
     }
