@@ -137,6 +137,9 @@ public interface CatalogOperations {
      */
     default void requireFormatLevel(int level, Deadline deadline) {}
 
+    /** Returns a format level that can be used without preventing a rollback. Needs no I/O. */
+    int enabledFormatLevel();
+
     /**
      * Updates this process's copy of the catalog to every acknowledged change. If the metadata is
      * unavailable, it returns after about a second and the copy stays as it is.

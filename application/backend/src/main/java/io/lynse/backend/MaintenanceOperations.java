@@ -26,6 +26,10 @@ public interface MaintenanceOperations {
             IndexParameters parameters,
             Deadline deadline);
 
+    /** Sets the index of a collection, which may be empty. Does not wait for the build. */
+    void requestIndex(
+            CollectionName name, IndexMode mode, IndexParameters parameters, Deadline deadline);
+
     /** Permanently removes the rows that have a tombstone, and returns their number. */
     long compact(CollectionName name, Deadline deadline);
 

@@ -15,6 +15,7 @@ import io.lynse.model.CollectionStats;
 import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
@@ -437,6 +438,19 @@ public final class InMemoryDatabases
             CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
         lastRead(reading);
         return find(name).has(id.get(0));
+    }
+
+    @Override
+    public int enabledFormatLevel() {
+        return FormatLevel.VECTOR_STORAGE;
+    }
+
+    @Override
+    public synchronized void requestIndex(
+            CollectionName name, IndexMode mode, IndexParameters parameters, Deadline deadline) {
+        InMemoryCollection collection = find(name);
+        collection.index(mode);
+        indexParameters.put(collection.info().id(), parameters);
     }
 
     @Override

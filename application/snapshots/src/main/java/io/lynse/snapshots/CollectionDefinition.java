@@ -2,6 +2,7 @@ package io.lynse.snapshots;
 
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
@@ -19,6 +20,26 @@ record CollectionDefinition(
         CollectionProperties properties) {
     boolean hasMultivectorFields() {
         return vectorFields.stream().anyMatch(VectorField::multivector);
+    }
+
+    /** Returns the definition without the index parameters that need a higher format level. */
+    CollectionDefinition supportedAt(int level) {
+        return new CollectionDefinition(
+                spec,
+                indexMode,
+                indexParameters.supportedAt(level),
+                vectorFields.stream()
+                        .map(
+                                field ->
+                                        field.withIndex(
+                                                field.indexMode(),
+                                                field.parameters().supportedAt(level)))
+                        .toList(),
+                properties);
+    }
+
+    boolean hasOnDiskIndex() {
+        return !equals(supportedAt(FormatLevel.PACKS));
     }
 
     /** Returns the size of one stored main vector. */

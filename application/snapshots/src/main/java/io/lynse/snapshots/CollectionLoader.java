@@ -61,7 +61,7 @@ final class CollectionLoader {
         this.name = name;
         this.source = source;
 
-        this.definition = source.definition();
+        this.definition = source.definition().supportedAt(backend.catalog().enabledFormatLevel());
         this.properties = new TreeMap<>(definition.properties().values());
         properties.remove(CollectionProperties.RESTORING);
     }

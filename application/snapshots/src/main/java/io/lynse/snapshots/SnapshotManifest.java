@@ -48,6 +48,9 @@ record SnapshotManifest(String kind, List<Member> collections) {
     /** An older release would restore a multivector field as a field of single vectors. */
     private static final int MULTIVECTOR_VERSION = 3;
 
+    /** An older release does not have the index parameter {@code on_disk}. */
+    private static final int ON_DISK_VERSION = 4;
+
     /**
      * One collection of the snapshot.
      *
@@ -66,17 +69,9 @@ record SnapshotManifest(String kind, List<Member> collections) {
     void write(StagedDirectory directory) throws IOException {
         var json = new LinkedHashMap<String, Object>();
         json.put("format", FORMAT);
-        boolean extended =
-                collections.stream()
-                        .anyMatch(
-                                each ->
-                                        each.extendedRows()
-                                                || !each.definition().properties().isEmpty());
-        boolean multivectors =
-                collections.stream().anyMatch(each -> each.definition().hasMultivectorFields());
         json.put(
                 "version",
-                multivectors ? MULTIVECTOR_VERSION : extended ? EXTENDED_VERSION : VERSION);
+                collections.stream().mapToInt(SnapshotManifest::version).max().orElse(VERSION));
         json.put("kind", kind);
         json.put("collections", collections.stream().map(SnapshotManifest::json).toList());
         ManifestObject.write(directory.file(FILE), json);
@@ -90,6 +85,15 @@ record SnapshotManifest(String kind, List<Member> collections) {
         }
         Files.writeString(
                 directory.file(CHECKSUM_FILE), sha256(directory.file(FILE)) + "  " + FILE + "\n");
+    }
+
+    private static int version(Member member) {
+        CollectionDefinition definition = member.definition();
+        if (definition.hasOnDiskIndex()) return ON_DISK_VERSION;
+        if (definition.hasMultivectorFields()) return MULTIVECTOR_VERSION;
+        return member.extendedRows() || !definition.properties().isEmpty()
+                ? EXTENDED_VERSION
+                : VERSION;
     }
 
     private static Map<String, @Nullable Object> json(Member member) {
@@ -137,7 +141,7 @@ record SnapshotManifest(String kind, List<Member> collections) {
         ManifestObject json = ManifestObject.read(source, FILE);
         json.requireText("format", FORMAT);
         long version = json.integer("version", 1, Integer.MAX_VALUE);
-        if (version > MULTIVECTOR_VERSION) {
+        if (version > ON_DISK_VERSION) {
             throw json.invalid("version " + version + " requires a newer release of Lynse");
         }
         try {

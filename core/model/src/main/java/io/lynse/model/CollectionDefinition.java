@@ -54,6 +54,12 @@ public record CollectionDefinition(
         }
     }
 
+    /** Applies {@link IndexParameters#requireSupportedAt} to every index. */
+    public void requireIndexesSupportedAt(int level) {
+        parameters.requireSupportedAt(level);
+        vectorFields.forEach(field -> field.parameters().requireSupportedAt(level));
+    }
+
     public CollectionDefinition withShards(int shards) {
         return new CollectionDefinition(
                 new CollectionSpec(

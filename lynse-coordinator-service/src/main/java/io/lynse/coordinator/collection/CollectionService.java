@@ -206,6 +206,7 @@ public final class CollectionService {
                         name,
                         definition);
         if (error.isPresent()) throw new LynseException(error.get());
+        definition.requireIndexesSupportedAt(authority.image().formatLevel());
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
         gate.requireEverywhere(
@@ -362,6 +363,21 @@ public final class CollectionService {
             @Nullable IndexMode mode,
             String parameters,
             Deadline deadline) {
+        CollectionImage changed = requestIndex(collection, mode, parameters, deadline);
+        if (mode != null && (mode.approximate() || mode.usesCodes())) {
+            groups.allOrThrow(
+                    changed.table().groups(), group -> awaitIndex(group, changed, true, deadline));
+        }
+    }
+
+    /**
+     * Like {@link #setIndex}, but returns the changed collection without waiting for the builds.
+     */
+    public CollectionImage requestIndex(
+            CollectionImage collection,
+            @Nullable IndexMode mode,
+            String parameters,
+            Deadline deadline) {
         LeaseEpoch lease =
                 propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
         CollectionImage changed = catalog.require(collection.name());
@@ -372,10 +388,7 @@ public final class CollectionService {
                                 OutgoingEntry.setIndex(changed),
                                 lease,
                                 deadline));
-        if (mode != null && (mode.approximate() || mode.usesCodes())) {
-            groups.allOrThrow(
-                    changed.table().groups(), group -> awaitIndex(group, changed, true, deadline));
-        }
+        return changed;
     }
 
     /** Creates a named vector field. Has no effect if it exists with the same settings. */
@@ -395,7 +408,7 @@ public final class CollectionService {
         VectorField existing = catalog.requireVectorField(collection, field).requireIndexable();
         defineVectorField(
                 collection,
-                existing,
+                existing.withIndex(mode, parameters),
                 new Command.SetVectorFieldIndex(collection.id(), field, mode, parameters),
                 deadline);
         if (mode.usesCodes()) {
@@ -407,6 +420,7 @@ public final class CollectionService {
 
     private void defineVectorField(
             CollectionImage collection, VectorField field, Command command, Deadline deadline) {
+        field.parameters().requireSupportedAt(authority.image().formatLevel());
         List<ShardGroupId> targets = collection.table().groups();
         gate.requireForCommands(
                 field.formatLevel(), Set.copyOf(targets), deadline.atMost(PROPOSAL_TIMEOUT));

@@ -5,6 +5,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.cluster.HostRole;
+import io.lynse.model.index.IndexMode;
 
 import java.util.OptionalInt;
 
@@ -33,8 +34,10 @@ public final class WidthPolicy {
      */
     public static CollectionDefinition withInitialShards(
             CollectionDefinition definition, ClusterImage image) {
+        // Qdrant's m = 0 selects a flat SQ8 mode, for small tenant scans or until a load has ended.
+        IndexMode mode = definition.indexMode();
         return definition.spec().shards() == 0
-                        && definition.indexMode().approximate()
+                        && (mode.approximate() || mode.quantization() == IndexMode.Quantization.SQ8)
                         && image.topology() != null
                         && usefulShardsMax(image) == 1
                 ? definition.withShards(1)

@@ -90,6 +90,11 @@ final class ClusterCatalog implements CatalogOperations {
     }
 
     @Override
+    public int enabledFormatLevel() {
+        return authority.image().formatLevel();
+    }
+
+    @Override
     public IndexParameters indexParameters(CollectionName name) {
         CollectionImage collection = catalog.require(name);
         IndexMode mode = collection.indexMode();

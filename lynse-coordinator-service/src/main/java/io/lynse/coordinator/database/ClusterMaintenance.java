@@ -61,13 +61,24 @@ final class ClusterMaintenance implements MaintenanceOperations {
                                     == 0) {
                         throw new LynseException(new LynseError.EmptyCollection(name.collection()));
                     }
-                    collections.setIndex(
-                            collection,
-                            mode,
-                            JSON.writeValueAsString(parameters.byName()),
-                            deadline);
+                    collections.setIndex(collection, mode, supportedJson(parameters), deadline);
                     return true;
                 });
+    }
+
+    @Override
+    public void requestIndex(
+            CollectionName name, IndexMode mode, IndexParameters parameters, Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection ->
+                        collections.requestIndex(
+                                collection, mode, supportedJson(parameters), deadline));
+    }
+
+    private String supportedJson(IndexParameters parameters) {
+        parameters.requireSupportedAt(authority.image().formatLevel());
+        return JSON.writeValueAsString(parameters.byName());
     }
 
     @Override

@@ -55,7 +55,13 @@ class WidthPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, HNSW-IP, 0, 1", "3, HNSW-IP, 2, 2", "3, FLAT-IP, 0, 0", "4, HNSW-IP, 0, 0"})
+    @CsvSource({
+        "3, HNSW-IP, 0, 1",
+        "3, HNSW-IP, 2, 2",
+        "3, FLAT-IP, 0, 0",
+        "3, FLAT-IP-SQ8, 0, 1",
+        "4, HNSW-IP, 0, 0"
+    })
     void aGraphStartsWithOneShardIfEveryNodeStoresEveryRow(
             int nodes, String mode, int requested, int expected) {
         var definition =

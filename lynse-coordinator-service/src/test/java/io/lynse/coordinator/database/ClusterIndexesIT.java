@@ -52,6 +52,13 @@ class ClusterIndexesIT extends TwoGroupTestBase {
     }
 
     @Test
+    void requestIndexNeedsNoRowsAndDoesNotWait() {
+        cluster.b.index(true, false, "building");
+        cluster.backend.maintenance().requestIndex(DOCS, HNSW, IndexParameters.NONE, deadline());
+        assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);
+    }
+
+    @Test
     void setIndexWaitsForEveryPrimary() throws Exception {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building");

@@ -159,6 +159,11 @@ final class EngineCatalog implements CatalogOperations {
     }
 
     @Override
+    public int enabledFormatLevel() {
+        return membership.finalizedLevel();
+    }
+
+    @Override
     public IndexParameters indexParameters(CollectionName name) {
         return engine.catalog().indexParameters(describeCollection(name).id());
     }
@@ -233,6 +238,7 @@ final class EngineCatalog implements CatalogOperations {
             CollectionName name, CollectionDefinition definition, Deadline deadline) {
         membership.requireStandalone();
         definition.spec().requireValid(SHARDS);
+        definition.requireIndexesSupportedAt(enabledFormatLevel());
         // Even a rejected entry would stay in the log, and make an older version refuse the data.
         requireUnused(name);
         try {

@@ -65,15 +65,9 @@ final class EngineMaintenance implements MaintenanceOperations {
             if (mode.approximate() && engine.stats(collection, false).rows() == 0) {
                 throw new LynseException(new LynseError.EmptyCollection(name.collection()));
             }
-            setting.setMode(mode.text()).setParameters(IndexWire.message(parameters));
+            setting = setting(mode, parameters);
         }
-        entries.apply(
-                EntryType.UPDATE_COLLECTION,
-                UpdateCollection.newBuilder()
-                        .setCollectionId(collection.value())
-                        .setIndex(setting)
-                        .build(),
-                deadline);
+        store(collection, setting, deadline);
         IndexState state =
                 IndexBuildWaiter.await(engine.indexBuilt(collection), deadline)
                         .orElseThrow(
@@ -95,6 +89,30 @@ final class EngineMaintenance implements MaintenanceOperations {
                     new LynseError.Conflict(
                             "index not built; searches remain exact: " + problem.text()));
         }
+    }
+
+    @Override
+    public void requestIndex(
+            CollectionName name, IndexMode mode, IndexParameters parameters, Deadline deadline) {
+        membership.requireStandalone();
+        store(catalog.collectionId(name), setting(mode, parameters).setEvenIfEmpty(true), deadline);
+    }
+
+    private IndexSetting.Builder setting(IndexMode mode, IndexParameters parameters) {
+        parameters.requireSupportedAt(catalog.enabledFormatLevel());
+        return IndexSetting.newBuilder()
+                .setMode(mode.text())
+                .setParameters(IndexWire.message(parameters));
+    }
+
+    private void store(CollectionId collection, IndexSetting.Builder setting, Deadline deadline) {
+        entries.apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setIndex(setting)
+                        .build(),
+                deadline);
     }
 
     @Override

@@ -93,6 +93,7 @@ final class EngineVectorFields implements VectorFieldOperations {
 
     private void define(
             CollectionId collection, VectorField field, boolean replaceIndex, Deadline deadline) {
+        field.parameters().requireSupportedAt(catalog.enabledFormatLevel());
         entries.apply(
                 EntryWire.defineVectorFieldType(field),
                 EntryWire.defineVectorField(

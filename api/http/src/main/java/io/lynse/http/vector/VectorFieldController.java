@@ -87,8 +87,12 @@ final class VectorFieldController {
     }
 
     private static void addParameters(Map<String, Object> field, IndexParameters parameters) {
-        var named = new TreeMap<String, Number>();
-        parameters.values().forEach((parameter, value) -> named.put(parameter.text(), value));
+        var named = new TreeMap<String, Object>();
+        parameters
+                .values()
+                .forEach(
+                        (parameter, value) ->
+                                named.put(parameter.text(), parameter.isFlag() ? true : value));
         field.put("params", named);
     }
 

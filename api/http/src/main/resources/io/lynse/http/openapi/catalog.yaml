@@ -91,6 +91,7 @@ Indexes:
           m: {type: integer, minimum: 1, maximum: 512, default: 16}
           ef_construction: {type: integer, minimum: 1, maximum: 3200, default: 128}
           ef_search: {type: integer, minimum: 1, default: 64}
+          on_disk: {type: boolean, default: false}
         n_clusters~: integer|null
       params: &built {index_mode: string|null, params~: any, n_clusters~: integer|null}
     POST /remove_index: {summary: Return to exact inner-product search, body: *collection, params: *collection}

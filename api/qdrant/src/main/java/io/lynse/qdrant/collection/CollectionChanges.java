@@ -7,6 +7,8 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.route.RouteContext;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionName;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.IndexMode;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;
 import io.lynse.qdrant.model.QdrantErrors;
@@ -30,6 +32,7 @@ import io.qdrant.client.grpc.Points.SparseVectorCreationConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Creates, updates and drops collections, and adds vectors to them. */
 public final class CollectionChanges {
@@ -50,8 +53,9 @@ public final class CollectionChanges {
                     "must have 1 to 255 characters, without < > : \" / \\ | ? *, control characters"
                             + " or surrounding whitespace, and cannot be '.' or '..'");
         }
+        int formatLevel = backend.catalog().enabledFormatLevel();
         CollectionDefinition definition =
-                Definitions.of(request, Math.max(0, request.getShardNumber()));
+                Definitions.of(request, Math.max(0, request.getShardNumber()), formatLevel);
         if (!backend.catalog().databaseExists(call.database())) {
             backend.catalog().createDatabase(call.database(), false, call.deadline());
         }
@@ -61,7 +65,7 @@ public final class CollectionChanges {
             if (!(failed.error() instanceof LynseError.InvalidArgument(String field, _, _))
                     || !field.equals("shards")) throw failed;
             // Qdrant allows more shards than nodes. Such a collection gets the default width.
-            create(name, Definitions.of(request, 0), call);
+            create(name, Definitions.of(request, 0, formatLevel), call);
         }
         context.audit("create_collection", name);
         return result(true);
@@ -121,7 +125,61 @@ public final class CollectionChanges {
                                                         diff))));
         backend.catalog().updateProperties(schema.name(), changed, List.of(), call.deadline());
         context.audit("update_collection", schema.name());
+        // The indexes depend only on the request and the stored settings, so a retry completes
+        // them.
+        updateIndexes(schema, request, diffs, call);
         return result(true);
+    }
+
+    private void updateIndexes(
+            Schema schema,
+            UpdateCollection request,
+            Map<String, VectorParamsDiff> diffs,
+            Call call) {
+        var settings = new Settings(backend.catalog().properties(schema.name()));
+        int formatLevel = backend.catalog().enabledFormatLevel();
+        settings.dense()
+                .forEach(
+                        (name, params) -> {
+                            if (!(schema.vectors().get(name) instanceof VectorSpace.Dense dense))
+                                return;
+                            var diff =
+                                    diffs.getOrDefault(name, VectorParamsDiff.getDefaultInstance());
+                            var named = DenseIndex.namedBy(request, diff, params);
+                            changeIndex(
+                                    schema.name(),
+                                    dense,
+                                    index ->
+                                            index.updated(
+                                                    named, settings.config(), params, formatLevel),
+                                    call);
+                        });
+    }
+
+    private void changeIndex(
+            CollectionName name,
+            VectorSpace.Dense vector,
+            UnaryOperator<DenseIndex> change,
+            Call call) {
+        if (vector.field() == null) {
+            IndexMode mode = backend.catalog().describeCollection(name).indexMode();
+            if (mode == null) return;
+            var before = new DenseIndex(mode, backend.catalog().indexParameters(name));
+            DenseIndex after = change.apply(before);
+            if (after.equals(before)) return;
+            backend.maintenance()
+                    .requestIndex(name, after.mode(), after.parameters(), call.deadline());
+            return;
+        }
+        for (VectorField field : backend.vectorFields().listVectorFields(name)) {
+            if (!field.name().equals(vector.field())) continue;
+            var before = new DenseIndex(field.indexMode(), field.parameters());
+            DenseIndex after = change.apply(before);
+            if (after.equals(before)) return;
+            backend.vectorFields()
+                    .setVectorFieldIndex(
+                            name, field.name(), after.mode(), after.parameters(), call.deadline());
+        }
     }
 
     /** Adds a dense or sparse vector. Has no effect if the same definition exists. */
@@ -156,10 +214,14 @@ public final class CollectionChanges {
         Definitions.checkDense(name, params);
         return switch (schema.vectors().get(name)) {
             case null -> {
+                VectorField field =
+                        Definitions.field(
+                                name,
+                                params,
+                                new Settings(backend.catalog().properties(schema.name())).config(),
+                                backend.catalog().enabledFormatLevel());
                 // The property follows the field, so an interrupted request can be repeated.
-                backend.vectorFields()
-                        .createVectorField(
-                                schema.name(), Definitions.field(name, params), call.deadline());
+                backend.vectorFields().createVectorField(schema.name(), field, call.deadline());
                 yield Map.of(Settings.DENSE + name, Settings.encode(params));
             }
             case VectorSpace.Dense dense

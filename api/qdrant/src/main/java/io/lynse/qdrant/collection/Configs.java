@@ -21,9 +21,9 @@ import io.qdrant.client.grpc.Collections.WalConfigDiff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates and merges the collection-wide settings. Lynse tunes its storage and indexes itself, so
- * these settings, except strict mode, are only stored and reported. Those that would change results
- * are refused.
+ * Validates and merges the collection-wide settings. Except for strict mode and the settings of
+ * {@link DenseIndex}, they are only stored and reported. Those that would change results are
+ * refused.
  */
 @SuppressWarnings("deprecation") // clients still send and read on_disk and on_disk_payload
 final class Configs {

@@ -9,6 +9,7 @@ import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.qdrant.model.QdrantErrors;
+import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.Datatype;
 import io.qdrant.client.grpc.Collections.MultiVectorComparator;
@@ -41,8 +42,9 @@ final class Definitions {
      * Returns the definition.
      *
      * @param shards the number of shard groups, or 0 for the default
+     * @param formatLevel the format level that the indexes may use
      */
-    static CollectionDefinition of(CreateCollection request, int shards) {
+    static CollectionDefinition of(CreateCollection request, int shards, int formatLevel) {
         Map<String, VectorParams> dense =
                 switch (request.getVectorsConfig().getConfigCase()) {
                     case PARAMS -> Map.of("", request.getVectorsConfig().getParams());
@@ -51,7 +53,8 @@ final class Definitions {
                 };
         var properties = new TreeMap<String, String>();
         properties.put(CollectionProperties.AUTO_COMPACT, "true");
-        properties.put(Settings.CONFIG, Settings.encode(Configs.created(request)));
+        CollectionConfig config = Configs.created(request);
+        properties.put(Settings.CONFIG, Settings.encode(config));
         String main = mainVector(dense);
         var fields = new ArrayList<VectorField>();
         dense.forEach(
@@ -59,7 +62,7 @@ final class Definitions {
                     checkDense(name, params);
                     properties.put(Settings.DENSE + name, Settings.encode(params));
                     if (name.equals(main)) properties.put(Settings.MAIN, name);
-                    else fields.add(field(name, params));
+                    else fields.add(field(name, params, config, formatLevel));
                 });
         request.getSparseVectorsConfig()
                 .getMapMap()
@@ -79,10 +82,11 @@ final class Definitions {
                     fields,
                     properties);
         }
+        DenseIndex index = DenseIndex.of(config, params, formatLevel);
         return new CollectionDefinition(
                 new CollectionSpec((int) params.getSize(), elementType(params), null, shards),
-                indexMode(params),
-                IndexParameters.NONE,
+                index.mode(),
+                index.parameters(),
                 fields,
                 properties);
     }
@@ -96,13 +100,15 @@ final class Definitions {
         return single.contains("") ? "" : single.stream().findFirst().orElse(null);
     }
 
-    static VectorField field(String name, VectorParams params) {
+    static VectorField field(
+            String name, VectorParams params, CollectionConfig config, int formatLevel) {
+        DenseIndex index = DenseIndex.of(config, params, formatLevel);
         return new VectorField(
                 Settings.fieldOf(name),
                 (int) params.getSize(),
                 elementType(params),
-                indexMode(params),
-                IndexParameters.NONE,
+                index.mode(),
+                index.parameters(),
                 params.hasMultivectorConfig());
     }
 
@@ -157,20 +163,5 @@ final class Definitions {
         return params.getDatatype() == Datatype.Float16 || params.getDatatype() == Datatype.Uint8
                 ? ElementType.FLOAT16
                 : ElementType.FLOAT32;
-    }
-
-    private static IndexMode indexMode(VectorParams params) {
-        String metric =
-                switch (params.getDistance()) {
-                    case Cosine -> "COS";
-                    case Euclid -> "L2";
-                    case Dot -> "IP";
-                    case Manhattan -> "L1";
-                    case UnknownDistance, UNRECOGNIZED ->
-                            throw QdrantErrors.wrongInput(
-                                    "vectors.distance must be Cosine, Euclid, Dot or Manhattan");
-                };
-        return IndexMode.parse((params.hasMultivectorConfig() ? "FLAT-" : "HNSW-") + metric)
-                .orElseThrow();
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.qdrant.client.grpc.Collections.CreateCollection;
@@ -84,6 +85,7 @@ class DefinitionsTest {
     }
 
     private static CollectionDefinition define(String request) {
-        return Definitions.of(parse(CreateCollection.class, request), 0);
+        return Definitions.of(
+                parse(CreateCollection.class, request), 0, FormatLevel.VECTOR_STORAGE);
     }
 }

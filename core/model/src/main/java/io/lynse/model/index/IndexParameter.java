@@ -66,8 +66,13 @@ public enum IndexParameter {
     }
 
     /** Returns whether JSON has a boolean for the parameter, which is stored as 0 or 1. */
-    boolean isFlag() {
+    public boolean isFlag() {
         return this == ON_DISK;
+    }
+
+    /** Returns the nearest valid value of an integer parameter. */
+    public int clamp(long value) {
+        return Math.clamp(value, min, max);
     }
 
     boolean isInteger() {

@@ -2,6 +2,7 @@ package io.lynse.model.index;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.model.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,34 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     public int intValue(IndexParameter parameter, int defaultValue) {
         Number value = values.get(parameter);
         return value == null ? defaultValue : value.intValue();
+    }
+
+    /** Returns the {@link FormatLevel} that the parameters need. */
+    public int formatLevel() {
+        return values.containsKey(IndexParameter.ON_DISK)
+                ? FormatLevel.VECTOR_STORAGE
+                : FormatLevel.VECTORS;
+    }
+
+    /** Returns the parameters without those that need a higher {@link FormatLevel}. */
+    public IndexParameters supportedAt(int level) {
+        if (level >= formatLevel()) return this;
+        var supported = new EnumMap<>(values);
+        supported.remove(IndexParameter.ON_DISK);
+        return new IndexParameters(supported);
+    }
+
+    /**
+     * Checks that the parameters may be stored at a {@link FormatLevel}.
+     *
+     * @throws LynseException Conflict if they need a higher level
+     */
+    public void requireSupportedAt(int level) {
+        if (level >= formatLevel()) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "the index parameter on_disk requires a finalized upgrade; upgrade every"
+                                + " node, and run 'lynse cluster finalize-upgrade'"));
     }
 
     /** Returns the values by name, in the order of {@link IndexParameter}. */

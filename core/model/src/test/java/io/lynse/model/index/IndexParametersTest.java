@@ -27,6 +27,15 @@ class IndexParametersTest {
     }
 
     @Test
+    void onDiskIsAFlagThatIsStoredOnlyIfSet() {
+        assertThat(of("DISKANN-L2", Map.of("on_disk", true))).isEqualTo(Map.of("on_disk", 1));
+        assertThat(of("HNSW-L2", Map.of("on_disk", false))).isEmpty();
+        assertThat(of("IVF-L2", Map.of("on_disk", true))).isEmpty();
+        assertRejected("HNSW-L2", "on_disk", "true");
+        assertRejected("HNSW-L2", "on_disk", 2);
+    }
+
+    @Test
     void convertsIntegerAlphaToDouble() {
         assertThat(of("DISKANN-L2", Map.of("alpha", 2L))).isEqualTo(Map.of("alpha", 2.0));
     }
