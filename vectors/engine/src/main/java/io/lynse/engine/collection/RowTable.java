@@ -297,14 +297,16 @@ final class RowTable {
         int slot = active.find(ids, row);
         EncodedAttachments inMemtable =
                 slot == MemtableSnapshot.ABSENT ? null : active.attachments(slot);
-        if (inMemtable != null) {
+        // The sparse index of a memtable requires a new vector number for a new sparse vector.
+        if (inMemtable != null && batch instanceof AttachmentBatch.Named) {
             active.setAttachments(slot, changed(inMemtable, batch, stored, row));
             return;
         }
-        RowLocation below = existingBelow(ids, row);
+        RowLocation before = Objects.requireNonNull(locate(ids, row));
         // The copy gets a new hash, so corruption that is not detected here would become permanent.
-        float[] vector = below.verifiedVector();
-        EncodedAttachments attached = changed(below.copyAttachments(_ -> true), batch, stored, row);
+        float[] vector = before.verifiedVector();
+        EncodedAttachments attached =
+                changed(before.copyAttachments(_ -> true), batch, stored, row);
         boolean tombstoned;
         if (slot == MemtableSnapshot.ABSENT) {
             LowerVersion lower = Objects.requireNonNull(findBelow(ids, row));
@@ -313,7 +315,7 @@ final class RowTable {
         } else {
             tombstoned = active.isDeleted(slot);
         }
-        active.copyIn(slot, vector, below.fields(), attached, tombstoned);
+        active.copyIn(slot, vector, before.fields(), attached, tombstoned);
     }
 
     private static EncodedAttachments changed(

@@ -135,8 +135,7 @@ public final class Filter {
     /** Returns a test that has no deadline, so its result depends only on the row. */
     public StoredRowTest storedRowTest() {
         Matcher matcher = matcher(NO_DEADLINE);
-        if (patternSteps <= DeepStack.PATTERN_STEPS_MIN)
-            return row -> matcher.matches(row.rows(), row.row());
+        if (!needsDeepStack()) return row -> matcher.matches(row.rows(), row.row());
         return row -> {
             // Only this thread may use the row's readers.
             PartRows rows = row.rows();
@@ -164,6 +163,11 @@ public final class Filter {
                     0, "this operation does not support HAS_ID, HAS_DIGEST or IN_SLICE");
         Matcher matcher = matcher(NO_DEADLINE);
         return fields -> matcher.matches(fields, 0);
+    }
+
+    /** Returns whether the evaluation can overflow the default stack of a thread. */
+    boolean needsDeepStack() {
+        return patternSteps > DeepStack.PATTERN_STEPS_MIN;
     }
 
     /** Returns the fields that the condition refers to. */

@@ -51,6 +51,9 @@ public final class FilterCache {
     /** The bit sets of more rows take too long to fill for {@link #mayBeKnown}. */
     private static final int SHORT_VIEW_ROWS = 1 << 23;
 
+    /** A larger memtable takes too long to evaluate for {@link #mayBeKnown}. */
+    static final int SHORT_MEMTABLE_ROWS = 1_024;
+
     /** If one in this many rows matches, a bit set is cached, because reads can share it. */
     private static final int DENSE_DIVISOR = 64;
 
@@ -144,15 +147,15 @@ public final class FilterCache {
         if (where.text().length() > SHORT_CONDITION_CHARS) return false;
         long rows = 0;
         for (ViewPart part : view.parts()) {
-            if (part instanceof MemtableView && part.size() > 0) return false;
+            if (part instanceof MemtableView && part.size() > SHORT_MEMTABLE_ROWS) return false;
             rows += part.size();
         }
         return rows <= SHORT_VIEW_ROWS;
     }
 
     /**
-     * Like {@link #select}, but returns null unless the field indexes or the cache know all
-     * matches. It reads no row and builds no index, so it needs no thread of the pool.
+     * Like {@link #select}, but returns null unless the field indexes or the cache know all matches
+     * in the segments. It reads only rows of the memtables, so it needs no thread of the pool.
      */
     public @Nullable FilteredRows selectIfKnown(ReadView view, Condition where, Deadline deadline)
             throws IOException {
@@ -170,7 +173,9 @@ public final class FilterCache {
                     if (planned.isSelective()) known = planned.matchesIfCertain();
                 }
             } else {
-                known = part.size() == 0 ? new FixedBitSet(1) : null;
+                if (filter == null) filter = Filter.of(where);
+                if (filter.needsDeepStack()) return null;
+                known = selectInMemtable((MemtableView) part, filter, deadline);
             }
             if (known == null) return null;
             selected.add(known);

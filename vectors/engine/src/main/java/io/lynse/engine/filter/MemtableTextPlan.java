@@ -4,7 +4,7 @@ import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.fieldindex.FieldIndex;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.MemtableTextIndex;
+import io.lynse.engine.postings.MemtablePostings;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.model.Deadline;
 
@@ -62,7 +62,7 @@ final class MemtableTextPlan implements IndexPlanner.IndexSource {
 
     private List<InvertedIndex> cover(MatchIndexKey key) {
         try {
-            return MemtableTextIndex.of(memtable, key).cover(memtable, new WorkTimer(deadline));
+            return MemtablePostings.of(memtable, key).cover(memtable, new WorkTimer(deadline));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -7,8 +7,8 @@ import io.lynse.engine.fieldindex.ValueIndexKey;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.TermCounter;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -71,10 +71,10 @@ public final class ValueReader {
                 scan(part, key, (_, _, value) -> counter.add(value, 1));
                 continue;
             }
-            var counted = new CountedRows(part.rows(), part.selected());
+            var counted = TermCounter.of(index.postings(), part.rows(), part.selected());
             for (int term = 0; term < index.postings().termCount(); term++) {
-                deadlineChecker.spend(ROW_STEPS + index.postings().count(term));
-                int count = counted.count(index.postings(), term);
+                deadlineChecker.spend(ROW_STEPS);
+                int count = counted.count(term, deadlineChecker::spend);
                 if (count > 0) counter.add(index.value(term), count);
             }
         }

@@ -32,6 +32,9 @@ public final class LuceneSegment {
     private final SegmentNorms norms;
     private final LongAdder reads;
 
+    // Computed on first use. Concurrent readers may both compute it, which is harmless.
+    private volatile @Nullable FixedBitSet live;
+
     private LuceneSegment(
             LeafReader reader,
             @Nullable Bits stored,
@@ -121,11 +124,15 @@ public final class LuceneSegment {
         reads.add(rows);
     }
 
-    FixedBitSet copyLiveRows() {
-        var rows = new FixedBitSet(size());
+    /** Returns the stored rows without a tombstone. Do not modify the result. */
+    FixedBitSet liveRows() {
+        FixedBitSet rows = live;
+        if (rows != null) return rows;
+        rows = new FixedBitSet(size());
         rows.set(0, size());
         if (stored != null) stored.applyMask(rows, 0);
         if (tombstones != null) rows.andNot(tombstones);
+        live = rows;
         return rows;
     }
 

@@ -264,7 +264,7 @@ public final class Memtable {
 
     /**
      * Replaces the attachments of a row whose vector is in this memtable. The vector, fields and
-     * tombstone are unchanged.
+     * tombstone are unchanged. The sparse vectors must not change, because they may be indexed.
      */
     public void setAttachments(int slot, EncodedAttachments attached) {
         int previous = slots.latest[slot];

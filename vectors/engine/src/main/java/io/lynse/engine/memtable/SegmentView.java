@@ -74,7 +74,8 @@ public final class SegmentView implements ViewPart {
     public @Nullable FixedBitSet liveRows() {
         FixedBitSet known = live;
         if (known != null || isAllLive()) return known;
-        FixedBitSet rows = segment.copyLiveRows();
+        if (!isOverriddenBy(frozen) && !isOverriddenBy(active)) return segment.liveRows();
+        FixedBitSet rows = segment.liveRows().clone();
         IntConsumer update =
                 doc -> {
                     if (isLive(doc)) {

@@ -5,6 +5,9 @@ import io.lynse.engine.memtable.ViewPart;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
 /**
  * The live rows of a part that pass a filter. It counts their postings in a time that depends on
  * the smallest of the postings, the included rows and the excluded rows. Immutable.
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class CountedRows {
 
     /** Finding one row among postings takes as long as reading this many postings. */
-    private static final int POSTINGS_PER_PROBE = 32;
+    static final int POSTINGS_PER_PROBE = 32;
 
     private final int partSize;
     private final int count;
@@ -29,17 +32,23 @@ public final class CountedRows {
      * @param selected the rows that pass the filter, or null if there is no filter
      */
     public CountedRows(ViewPart part, @Nullable FixedBitSet selected) {
-        partSize = part.size();
-        FixedBitSet rows = part.liveRows();
-        if (rows == null) {
-            rows = selected;
-        } else if (selected != null) {
-            rows = rows.clone();
-            rows.and(selected);
-        }
+        this(part.size(), intersection(part.liveRows(), selected));
+    }
+
+    CountedRows(int partSize, @Nullable FixedBitSet rows) {
+        this.partSize = partSize;
         count = rows == null ? partSize : rows.cardinality();
         included = count == partSize ? null : rows;
         minority = included == null ? null : listMinority(included, count, partSize);
+    }
+
+    private static @Nullable FixedBitSet intersection(
+            @Nullable FixedBitSet live, @Nullable FixedBitSet selected) {
+        if (live == null) return selected;
+        if (selected == null) return live;
+        FixedBitSet rows = live.clone();
+        rows.and(selected);
+        return rows;
     }
 
     private static int @Nullable [] listMinority(FixedBitSet included, int count, int size) {
@@ -67,15 +76,49 @@ public final class CountedRows {
         return minority == null || minority.length == count ? null : minority;
     }
 
-    /** Returns the number of these rows that have a term. */
-    public int count(InvertedIndex index, int term) {
+    /**
+     * Returns the rows that are in exactly one of two instances of a part, or null if there are
+     * many.
+     */
+    public int @Nullable [] fewDifferences(CountedRows other) {
+        if (included == null || other.included == null || partSize != other.partSize) return null;
+        return difference(included, other.included, partSize / POSTINGS_PER_PROBE);
+    }
+
+    /** Returns the rows that are in exactly one set, or null if they exceed the limit. */
+    static int @Nullable [] difference(FixedBitSet first, FixedBitSet second, int rowsMax) {
+        IntStream.Builder rows = IntStream.builder();
+        long[] firstWords = first.getBits();
+        long[] secondWords = second.getBits();
+        for (int word = 0, found = 0; word < firstWords.length; word++) {
+            for (long bits = firstWords[word] ^ secondWords[word]; bits != 0; bits &= bits - 1) {
+                if (++found > rowsMax) return null;
+                rows.add(word * Long.SIZE + Long.numberOfTrailingZeros(bits));
+            }
+        }
+        return rows.build().toArray();
+    }
+
+    public boolean includes(int row) {
+        return included == null || included.get(row);
+    }
+
+    /** Returns a counter that keeps no results. */
+    public TermCounter counter(InvertedIndex index) {
+        return (term, work) -> count(index, term, work);
+    }
+
+    private int count(InvertedIndex index, int term, IntConsumer work) {
         long start = index.start(term);
         long end = index.end(term);
         int all = (int) (end - start);
         if (included == null) return all;
         if (all == partSize) return count;
-        if (minority == null || minority.length >= all / POSTINGS_PER_PROBE)
+        if (minority == null || minority.length >= all / POSTINGS_PER_PROBE) {
+            work.accept(all);
             return countByReading(index, start, end, included);
+        }
+        work.accept(minority.length * POSTINGS_PER_PROBE);
         int found = 0;
         for (int row : minority) {
             start = index.advance(start, end, row - index.firstRow());

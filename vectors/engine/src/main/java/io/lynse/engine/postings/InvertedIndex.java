@@ -4,6 +4,7 @@ import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
 import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
@@ -27,6 +28,8 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
     private final int firstRow;
     private final int size;
     private final int termCount;
+
+    private @Nullable LiveCounts liveCounts; // Guarded by this.
 
     InvertedIndex(int firstRow, int size, int termCount, int stride) {
         this.firstRow = firstRow;
@@ -79,6 +82,12 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
     /** Returns the number of rows with a term. */
     public final int count(int term) {
         return (int) (end(term) - start(term));
+    }
+
+    /** Returns the counts of the live rows. The index must cover a whole segment. */
+    final synchronized TermCounter liveCounts(FixedBitSet live) {
+        liveCounts = liveCounts == null ? new LiveCounts(this, live) : liveCounts.next(live);
+        return liveCounts;
     }
 
     public final int row(long position) {

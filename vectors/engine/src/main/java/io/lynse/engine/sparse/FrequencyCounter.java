@@ -2,8 +2,8 @@ package io.lynse.engine.sparse;
 
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.TermCounter;
 import io.lynse.engine.postings.TermDictionary;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.model.attachment.SparseStatistics;
@@ -31,25 +31,25 @@ final class FrequencyCounter {
         this.timer = timer;
     }
 
-    /** Counts some rows of a segment with its index, which also contains the other rows. */
-    void addIndexed(InvertedIndex index, CountedRows corpus) {
+    /** Counts some rows of a part with an index, which also contains the other rows. */
+    void addIndexed(InvertedIndex index, TermCounter corpus) {
         rows += count(index, SparseIndexKey.HAS_VECTOR, corpus);
         for (int i = 0; i < indices.length; i++)
             frequencies[i] += count(index, SparseIndexKey.term(indices[i]), corpus);
     }
 
-    private int count(InvertedIndex index, BytesRef bytes, CountedRows corpus) {
+    private int count(InvertedIndex index, BytesRef bytes, TermCounter corpus) {
+        timer.spend(Integer.SIZE);
         int term = index.find(bytes);
         if (term == TermDictionary.ABSENT) return 0;
-        timer.spend(index.count(term));
-        return corpus.count(index, term);
+        return corpus.count(term, timer::spend);
     }
 
-    /** Counts the live rows of a part by reading their vectors. */
-    void addScanned(ViewPart part, @Nullable FixedBitSet corpus, SparseField field)
+    /** Counts the live rows of a part from the given one on, by reading their vectors. */
+    void addScanned(ViewPart part, int from, @Nullable FixedBitSet corpus, SparseField field)
             throws IOException {
         PartRows reader = part.rows();
-        for (int row = 0; row < part.size(); row++) {
+        for (int row = from; row < part.size(); row++) {
             if (!counts(part, corpus, row)) continue;
             SparseVector vector = field.of(reader.attachments(row));
             timer.spend(1 + vector.size());

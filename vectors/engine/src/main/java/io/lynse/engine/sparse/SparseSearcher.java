@@ -2,13 +2,15 @@ package io.lynse.engine.sparse;
 
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.MemtablePostings;
 import io.lynse.engine.postings.PostingScorer;
+import io.lynse.engine.postings.TermCounter;
 import io.lynse.engine.postings.TermDictionary;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.search.PartRanking;
@@ -23,6 +25,7 @@ import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.index.Metric;
 
+import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -31,9 +34,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Ranks rows by the inner product of their sparse vector with a query. Segments use an inverted
- * index. Memtables, whose attachments can change, are scanned. Both add the products in float64 by
- * ascending index, so they give the same score. Thread-safe.
+ * Ranks rows by the inner product of their sparse vector with a query. Rows without an inverted
+ * index are scanned. Both ways add the products in float64 by ascending index, so they give the
+ * same score. Thread-safe.
  */
 public final class SparseSearcher {
     private static final int COMPONENTS_MAX = 65_536;
@@ -71,28 +74,22 @@ public final class SparseSearcher {
                 PostingScorer.BYTES
                         + COMPONENT_BYTES * query.size()
                         + PartRanking.HIT_BYTES * Math.min(options.k(), view.counts().live()));
-        view.recordScan(1);
         var ranked = new RankedRows(view, Metric.IP, options.k(), options.threshold());
         var timer = new WorkTimer(deadline);
         var scorer = new PostingScorer(timer, field.keepsZeroScores());
         for (int partIndex = 0; partIndex < view.parts().size(); partIndex++) {
             ViewPart part = view.parts().get(partIndex);
-            if (!part.mayHoldAttachments()) continue;
+            if (!mayHaveVectors(part, scope.selected(partIndex))) continue;
             var ranking = new PartRanking(ranked, scope, partIndex);
-            InvertedIndex index =
-                    part instanceof SegmentView segment
-                            ? cache.getOrScan(
-                                    segment,
-                                    new SparseIndexKey(field),
-                                    scope.size(partIndex),
-                                    deadline)
-                            : null;
-            if (index == null) {
-                scan(part, field, query, ranking, timer);
-            } else {
+            int covered = 0;
+            for (InvertedIndex index : indexes(scope, partIndex, field, deadline)) {
                 scorer.score(
                         index, lookUp(query, index), (weight, _, value) -> weight * value, ranking);
+                covered += index.size();
             }
+            if (covered == part.size()) continue;
+            if (part instanceof MemtableView) view.recordScan(1);
+            scan(part, covered, field, query, ranking, timer);
         }
         return ranked.hits(options.withFields(), memory);
     }
@@ -115,19 +112,33 @@ public final class SparseSearcher {
         List<ViewPart> parts = corpus.view().parts();
         for (int i = 0; i < parts.size(); i++) {
             ViewPart part = parts.get(i);
-            if (!part.mayHoldAttachments()) continue;
-            if (part instanceof SegmentView segment) {
-                InvertedIndex index =
-                        cache.getOrScan(
-                                segment, new SparseIndexKey(field), corpus.size(i), deadline);
-                if (index != null) {
-                    counter.addIndexed(index, new CountedRows(segment, corpus.selected(i)));
-                    continue;
-                }
+            if (!mayHaveVectors(part, corpus.selected(i))) continue;
+            int covered = 0;
+            for (InvertedIndex index : indexes(corpus, i, field, deadline)) {
+                counter.addIndexed(index, TermCounter.of(index, part, corpus.selected(i)));
+                covered += index.size();
             }
-            counter.addScanned(part, corpus.selected(i), field);
+            if (covered < part.size()) counter.addScanned(part, covered, corpus.selected(i), field);
         }
         return counter.statistics();
+    }
+
+    private static boolean mayHaveVectors(ViewPart part, @Nullable FixedBitSet selected) {
+        return part.mayHoldAttachments() && (selected == null || !selected.scanIsEmpty());
+    }
+
+    /** Returns indexes for the first rows of a part. The caller scans any remaining rows. */
+    private List<InvertedIndex> indexes(
+            FilteredRows scope, int part, SparseField field, Deadline deadline) throws IOException {
+        var key = new SparseIndexKey(field);
+        return switch (scope.view().parts().get(part)) {
+            case SegmentView segment -> {
+                InvertedIndex index = cache.getOrScan(segment, key, scope.size(part), deadline);
+                yield index == null ? List.of() : List.of(index);
+            }
+            case MemtableView memtable ->
+                    MemtablePostings.of(memtable, key).cover(memtable, new WorkTimer(deadline));
+        };
     }
 
     private static void checkSize(SparseVector query) {
@@ -155,6 +166,7 @@ public final class SparseSearcher {
 
     private static void scan(
             ViewPart part,
+            int from,
             SparseField field,
             SparseVector query,
             PartRanking ranking,
@@ -163,7 +175,7 @@ public final class SparseSearcher {
         var indices = new long[query.size()];
         Arrays.setAll(indices, query::index);
         PartRows rows = part.rows();
-        for (int row = 0; row < part.size(); row++) {
+        for (int row = from; row < part.size(); row++) {
             if (!ranking.accepts(row)) continue;
             SparseVector vector = field.of(rows.attachments(row));
             timer.spend(1 + vector.size());

@@ -3,6 +3,8 @@ package io.lynse.engine.text;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.CountedRows;
 import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.TermCounter;
+import io.lynse.engine.postings.WorkTimer;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The documents of one text index for one view and filter: the live rows that pass the filter and
- * have text. Creating a slice takes a pass over those rows, or over the others if they are few.
- * Thread-safe.
+ * have text. Creating a slice takes a pass over those rows, unless they differ little from all rows
+ * or from the previous slice. Thread-safe.
  */
 final class CorpusSlice {
     // Weak, so that a cached slice does not keep the memtables of an old view reachable.
@@ -23,33 +25,48 @@ final class CorpusSlice {
     private final @Nullable FixedBitSet selected;
     private final InvertedIndex postings;
     private final CountedRows rows;
+    private final TermCounter counter;
     private final int documents;
     private final long tokens;
     private final Map<Integer, Integer> frequencies = new ConcurrentHashMap<>();
 
     /**
      * @param selected the rows of the part that pass the filter, or null if there is no filter
+     * @param previous any earlier slice of the index, or null
      */
-    CorpusSlice(TextIndex index, ViewPart part, @Nullable FixedBitSet selected) {
+    CorpusSlice(
+            TextIndex index,
+            ViewPart part,
+            @Nullable FixedBitSet selected,
+            @Nullable CorpusSlice previous) {
         this.part = new WeakReference<>(part);
         this.selected = selected;
         postings = index.postings();
         rows = new CountedRows(part, selected);
+        counter = selected == null ? TermCounter.of(postings, part, null) : rows.counter(postings);
         int first = postings.firstRow();
-        int[] excluded = rows.fewExcluded();
-        int withText = excluded == null ? 0 : index.documents();
-        long total = excluded == null ? 0 : index.tokens();
-        if (excluded == null) {
+        int[] changed = rows.fewExcluded();
+        int withText = index.documents();
+        long total = index.tokens();
+        if (previous != null && rows.fewDifferences(previous.rows) instanceof int[] differences) {
+            changed = differences;
+            withText = previous.documents;
+            total = previous.tokens;
+        }
+        if (changed == null) {
+            withText = 0;
+            total = 0;
             for (int row = rows.next(first); row < index.endRow(); row = rows.next(row + 1)) {
                 int length = index.length(row - first);
                 if (length > 0) withText++;
                 total += length;
             }
         } else {
-            for (int row : excluded) {
+            for (int row : changed) {
                 int length = row >= first && row < index.endRow() ? index.length(row - first) : 0;
-                if (length > 0) withText--;
-                total -= length;
+                int change = rows.includes(row) ? length : -length;
+                withText += Integer.signum(change);
+                total += change;
             }
         }
         documents = withText;
@@ -69,13 +86,11 @@ final class CorpusSlice {
     }
 
     /** Returns the number of documents that contain a term of the index. */
-    int documentFrequency(int term) {
-        return postings.count(term) < TextIndex.CACHED_POSTINGS_MIN
-                ? count(term)
-                : frequencies.computeIfAbsent(term, this::count);
-    }
-
-    private int count(int term) {
-        return rows.count(postings, term);
+    int documentFrequency(int term, WorkTimer timer) {
+        if (frequencies.get(term) instanceof Integer known) return known;
+        // The timer can pause this thread, so counting must not hold a lock of the map.
+        int count = counter.count(term, timer::spend);
+        if (postings.count(term) >= TextIndex.CACHED_POSTINGS_MIN) frequencies.put(term, count);
+        return count;
     }
 }

@@ -135,8 +135,9 @@ final class TextIndex implements Accountable {
             int term = postings.find(terms.get(i).bytes());
             if (term == TermDictionary.ABSENT) continue;
             int all = postings.count(term);
-            timer.spend(all);
-            totals.documentFrequencies[i] += slice == null ? all : slice.documentFrequency(term);
+            timer.spend(Integer.SIZE);
+            totals.documentFrequencies[i] +=
+                    slice == null ? all : slice.documentFrequency(term, timer);
         }
     }
 
@@ -147,7 +148,7 @@ final class TextIndex implements Accountable {
         if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) {
             return null;
         }
-        var slice = new CorpusSlice(this, part, selected);
+        var slice = new CorpusSlice(this, part, selected, cached);
         if (selected == null) {
             unfiltered = slice;
         } else {

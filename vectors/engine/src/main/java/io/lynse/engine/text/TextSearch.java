@@ -7,7 +7,7 @@ import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.InvertedIndexBuilder;
-import io.lynse.engine.postings.MemtableTextIndex;
+import io.lynse.engine.postings.MemtablePostings;
 import io.lynse.engine.postings.PostingScorer;
 import io.lynse.engine.postings.TermDictionary;
 import io.lynse.engine.postings.WorkTimer;
@@ -157,8 +157,7 @@ final class TextSearch {
                 TextIndex index = cache.getOrScan(segment, key, scope.size(part), deadline);
                 yield index == null ? List.of() : List.of(index);
             }
-            case MemtableView memtable ->
-                    MemtableTextIndex.of(memtable, key).cover(memtable, timer);
+            case MemtableView memtable -> MemtablePostings.of(memtable, key).cover(memtable, timer);
         };
     }
 

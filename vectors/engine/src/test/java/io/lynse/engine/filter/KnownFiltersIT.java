@@ -43,6 +43,18 @@ class KnownFiltersIT {
         }
     }
 
+    @Test
+    void aLargePatternIsLeftToThePool() throws IOException {
+        try (var indexes = new SegmentIndexCache(0);
+                var rows = new ScratchRows(directory)) {
+            rows.upsert(0, List.of(Fields.of(Map.of("text", "a"))), 1);
+            try (ReadView view = rows.view()) {
+                var where = new Condition("text REGEXP '(a?){900}'");
+                assertThat(new FilterCache(indexes).selectIfKnown(view, where, DEADLINE)).isNull();
+            }
+        }
+    }
+
     private static void assertRefusesInvalidFilter(FilterCache filters, ScratchRows rows)
             throws IOException {
         try (ReadView view = rows.view()) {
@@ -59,7 +71,7 @@ class KnownFiltersIT {
         "text LIKE '%7', 200",
         "text LIKE '%x', 0"
     })
-    void aFilterIsKnownOnlyAfterItsFirstUseAndUntilAWrite(String text, int matches)
+    void aFilterIsKnownOnlyAfterItsFirstUseAndBesideASmallMemtable(String text, int matches)
             throws IOException {
         List<Fields> fields =
                 IntStream.range(0, ROWS)
@@ -83,8 +95,14 @@ class KnownFiltersIT {
             }
             rows.upsert(ROWS, fields.subList(0, 10), 2);
             try (ReadView view = rows.view()) {
+                assertThat(FilterCache.mayBeKnown(view, where)).isTrue();
+                assertThat(filters.selectIfKnown(view, where, DEADLINE))
+                        .isEqualTo(filters.select(view, where, DEADLINE));
+            }
+
+            rows.upsert(ROWS, fields.subList(0, FilterCache.SHORT_MEMTABLE_ROWS), 3);
+            try (ReadView view = rows.view()) {
                 assertThat(FilterCache.mayBeKnown(view, where)).isFalse();
-                assertThat(filters.selectIfKnown(view, where, DEADLINE)).isNull();
             }
         }
     }

@@ -10,7 +10,7 @@ import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.MemtableTextIndex;
+import io.lynse.engine.postings.MemtablePostings;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.row.RowKey;
 import io.lynse.model.Condition;
@@ -153,7 +153,7 @@ class TextMatchPropertyIT {
                     var any = (Expression.AnyElement) filter.condition();
                     var match = (TextMatch) any.test();
                     List<InvertedIndex> runs =
-                            MemtableTextIndex.of(
+                            MemtablePostings.of(
                                             memtable,
                                             new MatchIndexKey(any.path(), match.splitter()))
                                     .cover(memtable, new WorkTimer(DEADLINE));

@@ -14,7 +14,7 @@ import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.MemtableTextIndex;
+import io.lynse.engine.postings.MemtablePostings;
 import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.sparse.SparseSearcher;
 import io.lynse.engine.text.NaiveCorpus.Document;
@@ -54,6 +54,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -166,9 +167,25 @@ class InvertedSearchPropertyTest {
     }
 
     @Test
+    void statisticsFollowSmallChangesOfASegmentWithManyDeletions() throws IOException {
+        open(1);
+        long[] ids = LongStream.range(0, 1_000).toArray();
+        upsert(ids);
+        attach(ids);
+        groups.getFirst().flush();
+        mark(random.longs(400, 0, ids.length).distinct().toArray(), true);
+        for (int step = 0; step < 20; step++) {
+            mark(random.longs(4, 0, ids.length).distinct().toArray(), random.nextBoolean());
+            upsert(random.nextInt(ids.length));
+            compare(snapshot());
+            compare(snapshots.get(Math.max(0, step - 2)));
+        }
+    }
+
+    @Test
     void memtableRowsAreNotIndexedAgainForEachSearch() throws IOException {
         open(1);
-        var index = new MemtableTextIndex<>(new TextIndexKey(List.of(), Language.NONE));
+        var index = new MemtablePostings<>(new TextIndexKey(List.of(), Language.NONE));
         upsert(LongStream.range(0, 500).toArray());
         TextIndex first = cover(index).getFirst();
         for (int id = 500; id < 600; id++) {
@@ -240,7 +257,7 @@ class InvertedSearchPropertyTest {
         return scored(new TextSearcher(cache).search(scope, query, null, MEMORY, LATER), k);
     }
 
-    private List<TextIndex> cover(MemtableTextIndex<TextIndex> index) throws IOException {
+    private List<TextIndex> cover(MemtablePostings<TextIndex> index) throws IOException {
         MemtableView memtable = snapshot().views().getFirst().memtables().getFirst();
         return index.cover(memtable, new WorkTimer(LATER));
     }
@@ -267,6 +284,23 @@ class InvertedSearchPropertyTest {
             for (FilteredRows scope : scopes)
                 global = global.plus(text.statistics(scope, query, MEMORY, LATER));
             assertThat(global).as("%s", query).isEqualTo(expectedStatistics);
+            var frequencies = new long[vector.size()];
+            for (FilteredRows scope : scopes) {
+                List<Long> counted =
+                        new SparseSearcher(indexes)
+                                .statistics(scope, null, vector, MEMORY, LATER)
+                                .frequencies();
+                Arrays.setAll(frequencies, i -> frequencies[i] + counted.get(i));
+            }
+            for (int i = 0; i < vector.size(); i++) {
+                var single = SparseVector.of(new long[] {vector.index(i)}, new float[] {1});
+                assertThat(frequencies[i])
+                        .isEqualTo(
+                                snapshot.model()
+                                        .searchSparse(single, 10_000, where != null)
+                                        .size());
+            }
+
             var textHits = new ArrayList<Scored>();
             var sparseHits = new ArrayList<Scored>();
             for (FilteredRows scope : scopes) {

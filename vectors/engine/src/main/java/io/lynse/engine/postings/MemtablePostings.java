@@ -15,15 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A text index of a growing memtable: immutable runs over consecutive rows. A search indexes the
- * rows that have arrived since the previous search. It rebuilds the small runs at the end together
- * with them, so the number of small runs and of rebuilds per row are both logarithmic.
+ * A text or sparse index of a growing memtable: immutable runs over consecutive rows. A search
+ * indexes the rows that have arrived since the previous search. It rebuilds the small runs at the
+ * end together with them, so the number of small runs and of rebuilds per row are both logarithmic.
  *
- * <p>A view cannot read the fields of a row that it sees as replaced, so a run is wrong for the
+ * <p>A view cannot read the contents of a row that it sees as replaced, so a run is wrong for the
  * replaced rows. A replacement always appends a row. A run is therefore valid for the views that
  * are at least as large as the view that built it, because they all mask those rows. Thread-safe.
  */
-public final class MemtableTextIndex<T extends Accountable> implements MemtableIndexes.Index {
+public final class MemtablePostings<T extends Accountable> implements MemtableIndexes.Index {
     private static final int RUN_ROWS_MAX = 4096;
     private static final long DEADLINE_CHECK_MILLIS = 20;
 
@@ -37,15 +37,15 @@ public final class MemtableTextIndex<T extends Accountable> implements MemtableI
     private boolean full;
     private final TextIndexMemory memory = new TextIndexMemory();
 
-    public MemtableTextIndex(PostingsKey<T> key) {
+    public MemtablePostings(PostingsKey<T> key) {
         this.key = key;
     }
 
     /** Returns the index that all views of a memtable share for a key. */
     @SuppressWarnings("unchecked") // The key built the index, so the key gives its type.
-    public static <T extends Accountable> MemtableTextIndex<T> of(
+    public static <T extends Accountable> MemtablePostings<T> of(
             MemtableView view, PostingsKey<T> key) {
-        return view.indexes().get(key, MemtableTextIndex.class, () -> new MemtableTextIndex<>(key));
+        return view.indexes().get(key, MemtablePostings.class, () -> new MemtablePostings<>(key));
     }
 
     /** Returns indexes for the first rows of the view. The caller scans any remaining rows. */
@@ -64,7 +64,7 @@ public final class MemtableTextIndex<T extends Accountable> implements MemtableI
             return lock.tryLock(DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for a text index");
+            throw new InterruptedIOException("interrupted while waiting for a memtable index");
         }
     }
 
@@ -110,7 +110,8 @@ public final class MemtableTextIndex<T extends Accountable> implements MemtableI
 
     private void reserve(long bytes) {
         ComputePool.checkpoint();
-        if (!memory.tryGrow(bytes)) throw new CancellationException("the text index does not fit");
+        if (!memory.tryGrow(bytes))
+            throw new CancellationException("the memtable index does not fit");
     }
 
     /** Releases the memory of the last build, except for its result. */
