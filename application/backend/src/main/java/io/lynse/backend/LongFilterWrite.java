@@ -15,6 +15,7 @@ import io.lynse.model.filter.Operand;
 import io.lynse.model.page.WholeRowRequest;
 
 import java.util.List;
+import java.util.stream.Gatherers;
 
 /**
  * Writes the rows that match a {@linkplain Condition#isLong long} filter, one page at a time,
@@ -41,11 +42,15 @@ public record LongFilterWrite(
         return where.isLong() && !where.calls(TypedOperator.HAS_VECTOR, TypedOperator.HAS_SPARSE);
     }
 
-    /** Pages in id order, because a write does not move a row in that order. */
-    public void run(int pageRowsMax, RequestMemory requestMemory, PageWrite write) {
+    /**
+     * Pages in id order, because a write does not move a row in that order.
+     *
+     * @param writeRowsMax the limit for one write. A page that is read can be larger.
+     */
+    public void run(int writeRowsMax, RequestMemory requestMemory, PageWrite write) {
         // A scan also returns the first row of the next page.
-        int rowsMax = Math.min(pageRowsMax, WholeRowRequest.Scan.LIMIT_MAX - 1);
-        int pageRows = Math.min(FIRST_PAGE_ROWS, rowsMax);
+        int rowsMax = WholeRowRequest.Scan.LIMIT_MAX - 1;
+        int pageRows = Math.min(FIRST_PAGE_ROWS, writeRowsMax);
         RowId from = null;
         do {
             try (RequestMemory memory = requestMemory.sibling()) {
@@ -63,14 +68,22 @@ public record LongFilterWrite(
                 if (rows.isEmpty()) return;
                 from = rows.size() > pageRows ? rows.getLast().id() : null;
                 List<WholeRow> page = rows.subList(0, Math.min(pageRows, rows.size()));
-                Ids ids = Ids.of(page.stream().map(WholeRow::id).toList());
-                if (write.write(ids, unchanged(page), memory) < ids.size()) {
-                    long _ = write.write(ids, where, memory);
-                }
+                page.stream()
+                        .gather(Gatherers.windowFixed(writeRowsMax))
+                        .forEach(part -> writeRows(part, memory, write));
                 long bytes = rows.stream().mapToLong(WholeRow::heapBytes).sum();
                 pageRows = Math.clamp(PAGE_BYTES * rows.size() / bytes, 1, rowsMax);
             }
         } while (from != null);
+    }
+
+    private void writeRows(List<WholeRow> rows, RequestMemory pageMemory, PageWrite write) {
+        Ids ids = Ids.of(rows.stream().map(WholeRow::id).toList());
+        try (RequestMemory memory = pageMemory.sibling()) {
+            if (write.write(ids, unchanged(rows), memory) < ids.size()) {
+                long _ = write.write(ids, where, memory);
+            }
+        }
     }
 
     private static Condition unchanged(List<WholeRow> rows) {

@@ -36,6 +36,9 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
      */
     public final ApplyResult write(EncodedEntry entry, RequestMemory memory, Deadline deadline) {
         ParsedEntry parsed = EntryValidator.parse(entry);
+        if (parsed.decoded().entry()
+                instanceof VectorOperation.ChangeRows(CollectionId id, RowChange change, _))
+            engine().prepareChange(id, change, deadline);
         return ApplyWaiter.await(checkFilterAndSubmit(parsed, memory, deadline), deadline);
     }
 

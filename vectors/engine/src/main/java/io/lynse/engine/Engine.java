@@ -38,6 +38,7 @@ import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.change.RowChange;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
@@ -282,6 +283,20 @@ public final class Engine implements AutoCloseable {
             Deadline deadline,
             Supplier<CompletableFuture<ApplyResult>> submission) {
         return dataset().writeFilters.submit(id, ids, where, memory, deadline, submission);
+    }
+
+    /**
+     * Reads the stored rows that a change rewrites, and waits while their collection's flush lags.
+     * Call it before the submission. Blocks for about half of the remaining time at most.
+     */
+    public void prepareChange(CollectionId id, RowChange change, Deadline deadline) {
+        VectorDataset vectors;
+        try {
+            vectors = dataset();
+        } catch (LynseException inQuarantine) {
+            return; // The submission reports it.
+        }
+        vectors.rewrites.prepare(id, change, deadline);
     }
 
     /** Decodes and submits an entry. See {@link #submit(Epoch, ParsedEntry)}. */

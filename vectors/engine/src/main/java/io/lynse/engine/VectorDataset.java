@@ -52,6 +52,7 @@ final class VectorDataset implements Dataset {
     final CollectionReader reads;
     final CollectionScorer scores;
     final WriteFilterGuard writeFilters;
+    final RewritePreparer rewrites;
     final CodeIndexer codeIndexer;
     final ViewRunner views;
     final ChangeLists changes;
@@ -105,6 +106,7 @@ final class VectorDataset implements Dataset {
         reads = new CollectionReader(views, collections, resources);
         scores = new CollectionScorer(views, collections, resources);
         writeFilters = new WriteFilterGuard(views);
+        rewrites = new RewritePreparer(collections);
         codeIndexer =
                 new CodeIndexer(
                         new CodeIndexedCollections(

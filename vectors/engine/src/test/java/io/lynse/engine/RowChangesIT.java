@@ -1,10 +1,12 @@
 package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
 
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -23,6 +25,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.change.Presence;
@@ -163,6 +166,50 @@ class RowChangesIT {
         assertThat(attachments().get(0).sparse()).isEqualTo(SPARSE);
         assertThat(attachments().get(0).named()).containsOnlyKeys("b", "c");
         assertThat(attachments().get(1).named()).containsOnlyKeys("a", "b");
+    }
+
+    @ParameterizedTest(name = "as a sequence: {0}")
+    @ValueSource(booleans = {false, true})
+    void anUpdateCountsUnchangedRowsWithoutRewritingThem(boolean asSequence) throws IOException {
+        Ids ids = Ids.of(0, 1);
+        List<VectorChanges> none = Collections.nCopies(2, VectorChanges.NONE);
+        List<ChangeStep> steps =
+                List.of(
+                        new ChangeStep(ChangeStep.Kind.PATCH, SET_X, 0),
+                        new ChangeStep(ChangeStep.Kind.PATCH, SET_X, 1));
+        RowChange update =
+                asSequence
+                        ? new RowChange.Sequence(ids, steps, none, 0, null)
+                        : new RowChange.Patch(ids, SET_X, List.of(), null);
+        try (var rows = new ScratchRows(directory.resolve("scratch"))) {
+            rows.upsert(0, List.of(Fields.of(Map.of("x", 1L)), Fields.of(Map.of("x", 1.0))), 1);
+            rows.flush();
+
+            assertThat(rows.change(update, 2)).isEqualTo(2);
+            assertThat(rows.change(update, 3)).isEqualTo(2);
+
+            try (ReadView view = rows.view()) {
+                assertThat(view.segments().getFirst().isLive(0)).isTrue();
+                assertThat(view.memtables().getFirst().size()).isOne();
+                assertThat(view.counts().largestStamp()).isEqualTo(3);
+            }
+        }
+    }
+
+    @Test
+    void theRowsOfALargeUpdateAreReadBeforeItsSubmission() {
+        Ids ids = Ids.range(0, RewritePreparer.ROWS_MIN);
+        apply(put(ids, 1));
+        engine.engine().checkpoint();
+        var update = new RowChange.Patch(ids, SET_X, List.of(), null);
+        long before = engine.engine().segmentReads(id);
+
+        engine.engine().prepareChange(id, update, TestPart.deadline());
+
+        assertThat(engine.engine().segmentReads(id) - before).isGreaterThan(ids.size());
+        engine.drop(id);
+        assertThatNoException()
+                .isThrownBy(() -> engine.engine().prepareChange(id, update, TestPart.deadline()));
     }
 
     @Test

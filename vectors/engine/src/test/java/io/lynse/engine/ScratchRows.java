@@ -12,6 +12,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.change.RowChange;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
@@ -62,6 +63,10 @@ public final class ScratchRows implements AutoCloseable {
 
     public void setTombstones(Ids ids, boolean tombstone) {
         collection.setTombstones(next(), ids, tombstone);
+    }
+
+    public long change(RowChange change, long clock) {
+        return collection.change(next(), change, clock);
     }
 
     public void compact() {

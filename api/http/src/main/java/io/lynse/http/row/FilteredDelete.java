@@ -17,14 +17,18 @@ import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
 
 /**
- * Deletes the rows that match a filter, one page of ids per write. Each write checks the filter
+ * Deletes the rows that match a filter, in several small writes. Each write checks the filter
  * again, so a row that has stopped matching is kept. The delete as a whole is not atomic.
  */
 final class FilteredDelete {
 
     static final int PAGE_ROWS = 10_000;
+
+    /** The writes of all other collections wait while one write is applied. */
+    private static final int WRITE_ROWS_MAX = 1_000;
 
     private final FilterOperations filters;
 
@@ -53,7 +57,8 @@ final class FilteredDelete {
                 };
         try {
             if (LongFilterWrite.accepts(where)) {
-                new LongFilterWrite(filters, name, where, deadline).run(PAGE_ROWS, memory, delete);
+                new LongFilterWrite(filters, name, where, deadline)
+                        .run(WRITE_ROWS_MAX, memory, delete);
             } else {
                 forEachPage(name, where, memory, deadline, delete);
             }
@@ -93,9 +98,9 @@ final class FilteredDelete {
                                 pageMemory,
                                 ReadContext.defaults(),
                                 deadline);
-                if (page.rows().size() > 0) {
-                    long _ = delete.write(page.rows().ids(), where, pageMemory);
-                }
+                page.rows().ids().toList().stream()
+                        .gather(Gatherers.windowFixed(WRITE_ROWS_MAX))
+                        .forEach(part -> delete.write(Ids.of(part), where, pageMemory));
                 after = page.next();
             }
         } while (after != null);

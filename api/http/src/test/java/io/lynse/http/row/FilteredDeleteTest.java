@@ -134,6 +134,7 @@ class FilteredDeleteTest {
                     @Override
                     public long deleteMatching(
                             CollectionName name, Ids ids, Condition where, Deadline until) {
+                        assertThat(ids.size()).isLessThanOrEqualTo(1_000);
                         if (page == 0) throw failure;
                         return databases.deleteMatching(name, ids, where, until);
                     }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * Runs the planned writes of one request in order. Each shard group applies its part of a write
@@ -39,6 +40,11 @@ import java.util.stream.Collectors;
  */
 final class WriteRunner {
     private static final int PAGE_ROWS = 5000;
+
+    /** An update copies whole rows, and the writes of all other collections wait meanwhile. */
+    private static final int UPDATE_ROWS_MAX = 500;
+
+    private static final int DELETE_ROWS_MAX = 1000;
 
     private final Backend backend;
     private final CollectionName name;
@@ -191,7 +197,7 @@ final class WriteRunner {
                     when where != null && LongFilterWrite.accepts(where) ->
                     new LongFilterWrite(backend.filters(), name, where, call.deadline())
                             .run(
-                                    pageRows(fields),
+                                    updateRows(fields),
                                     call.memory(),
                                     (ids, condition, memory) ->
                                             updateInParts(
@@ -202,19 +208,21 @@ final class WriteRunner {
             case PointWrite.UpdateMatching update ->
                     forEachPage(
                             update.where(),
-                            pageRows(update.fields()),
+                            updateRows(update.fields()),
                             (ids, memory) -> updateInParts(update, ids, memory));
             case PointWrite.Delete(Ids ids) -> delete(ids, null);
             case PointWrite.DeleteMatching(Condition where)
                     when where != null && LongFilterWrite.accepts(where) ->
                     new LongFilterWrite(backend.filters(), name, where, call.deadline())
                             .run(
-                                    PAGE_ROWS,
+                                    DELETE_ROWS_MAX,
                                     call.memory(),
                                     (ids, condition, _) -> delete(ids, condition));
             case PointWrite.DeleteMatching matching ->
                     forEachPage(
-                            matching.where(), PAGE_ROWS, (ids, _) -> delete(ids, matching.where()));
+                            matching.where(),
+                            DELETE_ROWS_MAX,
+                            (ids, _) -> delete(ids, matching.where()));
         }
     }
 
@@ -242,9 +250,12 @@ final class WriteRunner {
         return matched;
     }
 
-    /** Pages in id order, because a write does not move a row in that order. */
+    /**
+     * Pages in id order, because a write does not move a row in that order. One read supplies
+     * several writes, because each read evaluates the filter.
+     */
     private void forEachPage(
-            @Nullable Condition where, int pageRows, BiConsumer<Ids, RequestMemory> write) {
+            @Nullable Condition where, int writeRows, BiConsumer<Ids, RequestMemory> write) {
         RowId from = null;
         do {
             try (RequestMemory memory = call.memory().sibling()) {
@@ -255,7 +266,7 @@ final class WriteRunner {
                                         name,
                                         from,
                                         where,
-                                        pageRows + 1,
+                                        PAGE_ROWS + 1,
                                         false,
                                         false,
                                         memory,
@@ -264,14 +275,22 @@ final class WriteRunner {
                                 .stream()
                                 .map(WholeRow::id)
                                 .toList();
-                from = ids.size() > pageRows ? ids.getLast() : null;
-                write.accept(Ids.of(ids.subList(0, Math.min(pageRows, ids.size()))), memory);
+                from = ids.size() > PAGE_ROWS ? ids.getLast() : null;
+                for (List<RowId> part :
+                        ids.stream()
+                                .limit(PAGE_ROWS)
+                                .gather(Gatherers.windowFixed(writeRows))
+                                .toList()) {
+                    try (RequestMemory writeMemory = call.memory().sibling()) {
+                        write.accept(Ids.of(part), writeMemory);
+                    }
+                }
             }
         } while (from != null);
     }
 
-    private static int pageRows(List<FieldChange> fields) {
+    private static int updateRows(List<FieldChange> fields) {
         long bytes = 1 + FieldChange.encodedBytes(fields);
-        return Math.clamp(RowChangePreparation.FIELD_CHANGE_BYTES_MAX / bytes, 1, PAGE_ROWS);
+        return Math.clamp(RowChangePreparation.FIELD_CHANGE_BYTES_MAX / bytes, 1, UPDATE_ROWS_MAX);
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
@@ -150,6 +151,22 @@ class GrowthIT {
         } else {
             reads.isLessThanOrEqualTo(readsMax).isLessThan(LARGE / 2);
         }
+    }
+
+    /** The update sets the value that every row has, so the other tests see no change. */
+    @ParameterizedTest(name = "{0} values in the filter")
+    @ValueSource(ints = {1, 20_000})
+    void anUpdateByFilterHasAtMost500RowsPerLogEntry(int values) throws IOException {
+        long before = engine.lastLsn().value();
+
+        send(
+                SMALL,
+                "POST C/points/payload",
+                "{payload: {level: 1}, filter: {must: [{key: 'level', match: {any: %s}}]}}"
+                        .formatted(IntStream.rangeClosed(1, values).boxed().toList()));
+
+        assertThat(engine.lastLsn().value() - before)
+                .isGreaterThanOrEqualTo(Math.ceilDiv(SMALL, 500));
     }
 
     private record MeasuredRequest(

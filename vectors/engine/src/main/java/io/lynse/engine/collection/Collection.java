@@ -445,6 +445,14 @@ public final class Collection implements AutoCloseable {
                 });
     }
 
+    /**
+     * Waits until the deadline while the active memtable is large and the previous one is still
+     * being flushed.
+     */
+    public void awaitFlushBacklog(Deadline deadline) throws InterruptedException {
+        state.flushCycle().awaitBacklog(deadline);
+    }
+
     /** Resumes an index build that a shutdown interrupted. Call once, after log replay. */
     public void resumeIndex() {
         state.run(files.writer()::maybeMerge);

@@ -195,14 +195,14 @@ final class CollectionState implements FlushCycle.Owner {
                     RowTable rows = inserted == 0 ? table : tableFor(inserted);
                     if (rows == null) return 0L;
                     RowChangePlan plan = planner.plan(rows);
-                    if (plan.changedRows() == 0) return 0L;
-                    if (bypassesMemtable(bytes, plan.copiedBytes())) {
+                    if (plan.matchedRows() == 0) return 0L;
+                    if (plan.count() > 0 && bypassesMemtable(bytes, plan.copiedBytes())) {
                         segmentWriter.changeThrough(flushAll(rows), plan, clock);
                     } else {
                         rows.change(plan, clock);
                     }
                     rows.setTombstones(plan.deleted(), true);
-                    return (long) plan.changedRows();
+                    return (long) plan.matchedRows();
                 });
     }
 

@@ -8,10 +8,12 @@ import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.model.Deadline;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -133,6 +135,29 @@ final class FlushCycle implements MemtableBudget.Holder {
      */
     void run() {
         run(FlushObserver.NONE, true);
+    }
+
+    /**
+     * Applies backpressure to a request, before {@link #awaitCapacity} would block the apply
+     * thread. Call without the lock.
+     */
+    void awaitBacklog(Deadline deadline) throws InterruptedException {
+        if (!lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) return;
+        try {
+            while (hasBacklog() && !deadline.passed()) {
+                scheduler.observer().onWait();
+                long _ = changed.awaitNanos(deadline.remainingNanos());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean hasBacklog() {
+        return flushing
+                && owner.isOpen()
+                && owner.rows() instanceof RowTable rows
+                && scheduler.thresholds().isBacklog(rows.active().size(), rows.active().bytes());
     }
 
     /** Publishes the results of merges without flushing. Call without the lock. */

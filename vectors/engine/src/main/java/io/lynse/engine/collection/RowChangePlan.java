@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,21 +32,30 @@ import java.util.Objects;
  * The rows of a {@link RowChange} that meet its conditions. Planning raises every error that can
  * reject the change, so a planned change is applied completely. A plan names each row once, so
  * changing one row does not affect the plan for another.
+ *
+ * <p>A row whose bytes would stay the same is not written. It still counts in the result and
+ * advances the clock, so a replica of a release that rewrites it reaches the same state.
  */
 final class RowChangePlan {
 
     private final RowChange change;
     private final int[] rows;
+    private final int matchedRows;
     private final long copiedBytes;
 
     /** The rows that a sequence writes or deletes. Empty for other changes. */
     private final Map<Integer, NetChange> netChanges;
 
     private RowChangePlan(
-            RowChange change, int[] rows, long copiedBytes, Map<Integer, NetChange> netChanges) {
+            RowChange change,
+            int[] rows,
+            int matchedRows,
+            long copiedBytes,
+            Map<Integer, NetChange> netChanges) {
         this.netChanges = netChanges;
         this.change = change;
         this.rows = rows;
+        this.matchedRows = matchedRows;
         this.copiedBytes = copiedBytes;
     }
 
@@ -78,9 +88,9 @@ final class RowChangePlan {
                                 .toArray());
     }
 
-    /** Returns the number of rows that are written or deleted. */
-    int changedRows() {
-        return Math.max(rows.length, netChanges.size());
+    /** Returns the number of rows that meet the conditions, even if they stay the same. */
+    int matchedRows() {
+        return matchedRows;
     }
 
     /**
@@ -143,25 +153,35 @@ final class RowChangePlan {
             for (int row = 0; row < replace.ids().size(); row++) {
                 selected.set(row, replaces(table, replace, row));
             }
-            return new RowChangePlan(change, selected.stream().toArray(), 0, Map.of());
+            return new RowChangePlan(
+                    change, selected.stream().toArray(), selected.cardinality(), 0, Map.of());
         }
 
         private RowChangePlan plan(RowTable table, RowChange.Patch patch) throws IOException {
             var selected = new BitSet(patch.ids().size());
+            int matchedRows = 0;
             long copiedBytes = 0;
             var editor = new FieldEditor();
             for (int row = 0; row < patch.ids().size(); row++) {
                 RowLocation live = table.locateLive(patch.ids(), row);
                 if (live == null || !matches(live)) continue;
-                selected.set(row);
+                matchedRows++;
                 // The result is computed again when the row is written. The results of all rows may
                 // not fit into memory.
-                copiedBytes += editor.apply(patch.fields(), live.fields()).length;
+                byte[] fields = live.fields();
+                byte[] edited = editor.apply(patch.fields(), fields);
+                boolean keepsVectors =
+                        patch.vectors().isEmpty()
+                                || patch.vectors().get(row).equals(VectorChanges.NONE);
+                if (keepsVectors && Arrays.equals(fields, edited)) continue;
+                selected.set(row);
+                copiedBytes += edited.length;
                 if (!patch.vectors().isEmpty())
                     RowChangeRules.checkSparseCount(patch.vectors().get(row), live.attachments());
                 copiedBytes += live.attachments().completeLength();
             }
-            return new RowChangePlan(change, selected.stream().toArray(), copiedBytes, Map.of());
+            return new RowChangePlan(
+                    change, selected.stream().toArray(), matchedRows, copiedBytes, Map.of());
         }
 
         private RowChangePlan plan(RowTable table, RowChange.Sequence sequence) throws IOException {
@@ -180,18 +200,23 @@ final class RowChangePlan {
                 NetChange net = NetChange.of(sequence, steps, live != null);
                 if (net.writes() || net.deletes()) netChanges.put(net.index(), net);
                 if (!net.writes()) continue;
-                written.set(net.index());
+
                 RowLocation kept = net.replaces() ? null : live;
                 byte[] fields = kept == null ? Fields.EMPTY.encoded() : kept.fields();
                 EncodedAttachments attached =
                         kept == null ? EncodedAttachments.NONE : kept.attachments();
-                copiedBytes +=
-                        editor.apply(net.fields(), fields).length + attached.completeLength();
+                byte[] edited = editor.apply(net.fields(), fields);
+                boolean keepsVectors =
+                        kept != null && net.vectors().stream().allMatch(VectorChanges.NONE::equals);
+                if (keepsVectors && Arrays.equals(fields, edited)) continue;
+                written.set(net.index());
+                copiedBytes += edited.length + attached.completeLength();
                 if (net.vectors().stream().anyMatch(each -> !each.setSparse().isEmpty())) {
                     EncodedAttachments _ = net.applyTo(attached);
                 }
             }
-            return new RowChangePlan(change, written.stream().toArray(), copiedBytes, netChanges);
+            return new RowChangePlan(
+                    change, written.stream().toArray(), netChanges.size(), copiedBytes, netChanges);
         }
 
         private boolean replaces(RowTable table, RowChange.Replace replace, int row)

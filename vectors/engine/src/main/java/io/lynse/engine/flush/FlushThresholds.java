@@ -36,6 +36,9 @@ public record FlushThresholds(int rows, long bytes, long scanned, Duration delay
      */
     private static final int BACKPRESSURE_FACTOR = 2;
 
+    /** Updates wait early, so that they leave most of the memtable budget to other collections. */
+    private static final int BACKLOG_DIVISOR = 4;
+
     public FlushThresholds {
         if (rows < 1 || bytes < 1 || scanned < 1) {
             throw new IllegalArgumentException("flush thresholds must be at least 1");
@@ -53,6 +56,11 @@ public record FlushThresholds(int rows, long bytes, long scanned, Duration delay
         return tableRows >= (hasGraph ? Math.min(rows, GRAPH_ROWS) : rows)
                 || tableBytes >= bytes
                 || tableScanned >= scanned && tableRows > 0;
+    }
+
+    /** Returns whether updates should wait for the running flush before they are appended. */
+    public boolean isBacklog(int tableRows, long tableBytes) {
+        return tableRows > rows / BACKLOG_DIVISOR || tableBytes > bytes / BACKLOG_DIVISOR;
     }
 
     public boolean isFull(int tableRows, long tableBytes) {

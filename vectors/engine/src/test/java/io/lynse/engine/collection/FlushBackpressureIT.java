@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.engine.flush.FlushObserver;
@@ -9,6 +10,7 @@ import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -79,6 +82,36 @@ class FlushBackpressureIT {
             } finally {
                 resumeFlush.countDown();
             }
+        }
+    }
+
+    @Test
+    void anUpdateWaitsForALaggingFlushWhileEntriesAreStillApplied() throws Exception {
+        var thresholds = new FlushThresholds(1, 1 << 30, 1 << 20, Duration.ofHours(1));
+        try (var flushScheduler = new FlushScheduler(thresholds, 1 << 30, 1, observer);
+                var indexScheduler = new IndexScheduler(GraphBuilds.ofThisProcess());
+                var busy = open("busy", 1, flushScheduler, indexScheduler)) {
+            var update =
+                    new FutureTask<>(
+                            () -> {
+                                busy.awaitFlushBacklog(Deadline.after(Duration.ofHours(1)));
+                                return resumeFlush.getCount();
+                            });
+            try {
+                write(busy, 1);
+                flushPaused.await();
+                write(busy, 2);
+                Thread.startVirtualThread(update);
+                assertThat(waiting.await(1, TimeUnit.MINUTES)).isTrue();
+                write(busy, 3);
+                busy.awaitFlushBacklog(Deadline.after(Duration.ofMillis(1)));
+            } finally {
+                resumeFlush.countDown();
+            }
+
+            assertThat(update.get(1, TimeUnit.MINUTES))
+                    .as("paused flushes after the wait")
+                    .isZero();
         }
     }
 
