@@ -1,12 +1,15 @@
-package io.lynse.engine.postings;
+package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.ScratchRows;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.MemtablePostings;
+import io.lynse.engine.postings.TermCounter;
+import io.lynse.engine.postings.WorkTimer;
 import io.lynse.engine.sparse.SparseIndexKey;
 import io.lynse.engine.sparse.SparseSearcher;
 import io.lynse.memory.RequestMemory;
@@ -63,7 +66,7 @@ class ChangingRowsIT {
             var work = new LongAdder();
             for (int query = 0; query < 3; query++)
                 assertThat(counter(rows, index).count(2, work::add)).isEqualTo(size * 2 / 5 - 5);
-            assertThat(work.sum()).isEqualTo(10L * CountedRows.POSTINGS_PER_PROBE);
+            assertThat(work.sum()).as("ten lookups, each as costly as 32 postings").isEqualTo(320);
         }
     }
 
