@@ -5,13 +5,9 @@ import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.codeindex.CodeIndexKey;
 import io.lynse.engine.codeindex.CodeIndexSpec;
 import io.lynse.engine.codeindex.CodeIndexer;
-import io.lynse.engine.codeindex.GraphKey;
 import io.lynse.engine.codeindex.IndexedVectors;
-import io.lynse.engine.codeindex.VectorIndexKey;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.model.CollectionId;
@@ -25,7 +21,6 @@ import java.util.function.Supplier;
 record CodeIndexedCollections(
         Supplier<CatalogImage> catalog,
         OpenCollections collections,
-        GraphBuilds graphBuilds,
         NamedVectorSearcher namedVectors)
         implements CodeIndexer.IndexedCollections {
 
@@ -35,19 +30,18 @@ record CodeIndexedCollections(
     }
 
     @Override
-    public List<VectorIndexKey<?>> wanted(CollectionId id) {
+    public List<CodeIndexKey> wanted(CollectionId id) {
         CollectionRecord record = catalog.get().record(id);
         if (record == null) return List.of();
-        var keys = new ArrayList<VectorIndexKey<?>>();
+        var keys = new ArrayList<CodeIndexKey>();
         CodeIndexSpec main = CodeIndexSpec.of(record.info().indexMode(), record.indexParameters());
         if (main != null) keys.add(CodeIndexKey.of(IndexedVectors.MAIN, main));
         for (VectorField field : record.vectorFields()) {
             if (field.multivector()) continue;
             CodeIndexSpec spec = CodeIndexSpec.of(field.indexMode(), field.parameters());
-            HnswIndex graph = HnswIndex.of(field.indexMode(), field.parameters());
+
             IndexedVectors vectors = namedVectors.vectorsOf(field);
             if (spec != null) keys.add(CodeIndexKey.of(vectors, spec));
-            if (graph != null) keys.add(new GraphKey(vectors, graph.graph(), graphBuilds));
         }
         return keys;
     }

@@ -128,6 +128,7 @@ final class CollectionReader {
                             "Invalid argument: vector field '" + name + "' does not exist"));
         }
         validateQuery(query.vector(), field.dimension());
+        collections.get(id).awaitGraphs(deadline);
         return views.withView(
                 id,
                 (info, view) -> {

@@ -117,9 +117,10 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
             Query query,
             RequestMemory memory,
             Deadline deadline) {
+        collections.get(id).awaitGraphs(deadline);
         if (field != null)
             return resources.namedVectors.search(rows, field, query, memory, deadline);
-        collections.get(id).awaitGraphs(deadline);
+
         CollectionRecord record = views.record(id);
         Query.Options options = query.options();
         Metric metric = Objects.requireNonNull(options.metric());

@@ -123,7 +123,7 @@ public final class EngineResources implements AutoCloseable {
                         memory.graphBytes(), memory.graphBuildBytes(), settings.kernels());
         readLoad = new ReadLoad(searchPool.cores(), graphBuilds::isLoadingGraphs, System::nanoTime);
         kernels = kernels(settings);
-        approximateIndexes = new ApproximateIndexes(codeIndexes, kernels, graphBuilds);
+        approximateIndexes = new ApproximateIndexes(codeIndexes, kernels);
         searcher = new Searcher(searchPool, kernels, quantizedVectors, filterCodes);
         namedVectors =
                 new NamedVectorSearcher(

@@ -110,10 +110,7 @@ final class VectorDataset implements Dataset {
         codeIndexer =
                 new CodeIndexer(
                         new CodeIndexedCollections(
-                                updates::catalog,
-                                collections,
-                                resources.graphBuilds,
-                                resources.namedVectors),
+                                updates::catalog, collections, resources.namedVectors),
                         resources.codeIndexes,
                         resources.codeIndexChecks.newGroup());
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;

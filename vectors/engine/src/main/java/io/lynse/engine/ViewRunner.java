@@ -152,7 +152,7 @@ final class ViewRunner {
                     : failed;
         } catch (IllegalStateException | IndexOutOfBoundsException | InternalError unexpected) {
             // A mapped index file may have become unreadable or corrupt.
-            collection.storedIndexes().requestVerification();
+            collection.requestVerification();
             throw unexpected;
         } finally {
             readLoad.record(System.nanoTime() - startNanos);

@@ -13,8 +13,8 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.GraphSpec;
-import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.index.kernels.ScanKernels;
@@ -283,7 +283,7 @@ class AttachmentsIT {
                     collection,
                     new AttachmentBatch.Sparse(ids, Collections.nCopies(ids.size(), SPARSE)));
             ids.toList().forEach(id -> expected.setSparse(id, SPARSE));
-            collection.requestIndex(new HnswIndex(new GraphSpec(Metric.L2, 4, 8), 8));
+            collection.requestIndex(GraphRequest.of(new GraphSpec(Metric.L2, 4, 8)));
             collection.indexBuilt().get();
             assertThat(collection.indexBuilds().completed()).isPositive();
             collection.prepareCommit(new Lsn(lsn));
@@ -381,7 +381,7 @@ class AttachmentsIT {
                 Lsn.NONE,
                 Lsn.NONE,
                 flushes,
-                null,
+                GraphRequest.NONE,
                 indexing,
                 verifyOnOpenBytes);
     }

@@ -3,7 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
@@ -26,8 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -77,7 +80,7 @@ class FieldGraphIT {
     void theDefaultGraphFindsTheNearestRows(String mode, ElementType elements) {
         create(mode, Map.of(), elements, generate(2_100, this::gaussian));
 
-        assertThat(built().linked()).isEqualTo(2_100);
+        assertThat(built().linked()).isEqualTo(FIRST + 2_100);
         assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
     }
 
@@ -135,7 +138,7 @@ class FieldGraphIT {
                         .mapToObj(row -> row % 4 == 0 ? zero : row % 4 == 1 ? repeated : gaussian())
                         .toList();
         create("HNSW-L2", Map.of("ef_construction", 32), ElementType.FLOAT32, vectors);
-        assertThat(built().linked()).isEqualTo(2_400);
+        assertThat(built().linked()).isEqualTo(FIRST + 2_400);
 
         for (boolean representativesDeleted : List.of(false, true)) {
             engine.setDeleted(id, Ids.range(FIRST, 2), representativesDeleted);
@@ -161,13 +164,15 @@ class FieldGraphIT {
     }
 
     @Test
-    void theGraphFollowsRestartsAndTheMode() {
+    void theGraphFollowsRestartsAndTheMode() throws IOException {
         create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_100, this::gaussian));
         built();
         engine.engine().checkpoint();
 
         engine.reopen();
-        await().until(() -> engine.engine().indexState(id).linked() == 2_100);
+        await().until(() -> engine.engine().indexState(id).linked() == FIRST + 2_100);
+        built();
+        assertThat(engine.engine().indexBuilds().started()).as("builds after the restart").isZero();
         assertThat(engine.engine().indexProgress(id).phase()).isEqualTo(IndexState.Phase.READY);
         assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
         assertThat(recall(this::gaussian, TOP)).isLessThan(0.9);
@@ -179,6 +184,7 @@ class FieldGraphIT {
                         true));
         assertThat(recall(this::gaussian, TOP)).isOne();
         await().until(() -> engine.engine().indexBytes() == 0);
+        assertThat(graphFiles()).isEmpty();
     }
 
     @Test
@@ -190,21 +196,77 @@ class FieldGraphIT {
     }
 
     @Test
-    void aGraphBeyondTheBudgetIsReportedAndSearchesStayExact() {
-        EngineSettings settings = EngineSettings.of(directory);
+    void aGraphBeyondTheBudgetIsReportedAndSearchedInItsFile() {
         engine.close();
-        try (var resources = new EngineResources(settings, FlushObserver.NONE, 100_000)) {
-            engine = new TestEngine(settings, resources);
-            create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_100, this::gaussian));
+        engine =
+                new TestEngine(
+                        EngineSettings.builder(directory)
+                                .indexMemory(new IndexMemory(1_000, 1 << 30, 0, 0))
+                                .build());
+        create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_100, this::gaussian));
 
-            IndexState state = built();
+        assertThat(built().problem()).isNotNull();
+        assertThat(recall(this::gaussian, TOP)).isBetween(0.1, 0.9);
+    }
 
-            assertThat(state.linked()).isZero();
-            assertThat(state.problem()).isNotNull();
-            assertThat(recall(this::gaussian, TOP)).isOne();
-            engine.close();
-        }
+    @Test
+    void aMissingFileIsBuiltAgain() throws IOException {
+        create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_100, this::gaussian));
+        built();
+        engine.engine().checkpoint();
+        engine.close();
+        for (Path file : graphFiles()) Files.delete(file);
+
         engine = new TestEngine(directory);
+
+        assertThat(built().linked()).isEqualTo(FIRST + 2_100);
+        assertThat(engine.engine().indexBuilds().completed()).isOne();
+        assertThat(recall(this::gaussian, TOP)).isBetween(0.1, 0.9);
+    }
+
+    @Test
+    void aMergeLinksOnlyTheNewVectors() {
+        create(
+                "HNSW-L2",
+                Map.of("ef_construction", 32),
+                ElementType.FLOAT32,
+                generate(3_000, this::gaussian));
+        built();
+        Ids added = Ids.range(FIRST + 3_000, 2_100);
+        engine.add(id, added, mainVectors(2_100));
+        built();
+
+        apply(new AttachmentChange.Named(field, added.toList(), generate(2_100, this::gaussian)));
+
+        assertThat(built().linked()).isEqualTo(FIRST + 5_100);
+        assertThat(engine.engine().indexBuilds().insertions()).isEqualTo(5_100);
+        assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
+    }
+
+    @Test
+    void rowsThatAreWrittenAgainKeepTheirNodesInBothGraphs() {
+        List<float[]> vectors = generate(3_000, this::gaussian);
+        create("HNSW-L2", Map.of("ef_construction", 32), ElementType.FLOAT32, vectors);
+        float[][] main =
+                vectors.stream().map(vector -> Arrays.copyOf(vector, 1)).toArray(float[][]::new);
+        engine.upsert(id, Ids.range(FIRST, 3_000), main);
+        engine.setIndex(id, "HNSW-L2", 8, 16);
+        built();
+        GraphBuildCounter.Counts before = engine.engine().indexBuilds();
+
+        engine.upsert(id, Ids.range(FIRST, 2_000), Arrays.copyOf(main, 2_000));
+
+        assertThat(built().unlinked()).isZero();
+        GraphBuildCounter.Counts after = engine.engine().indexBuilds();
+        assertThat(after.completed()).isEqualTo(before.completed() + 2);
+        assertThat(after.insertions()).isEqualTo(before.insertions());
+        assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
+    }
+
+    private List<Path> graphFiles() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".graph")).toList();
+        }
     }
 
     private void create(
@@ -222,10 +284,14 @@ class FieldGraphIT {
         field =
                 new VectorField(
                         "f", DIMENSION, elements, mode, IndexParameters.of(mode, parameters));
-        apply(new AttachmentChange.Define(field, false));
+        apply(
+                new AttachmentChange.Define(
+                        field.withIndex(IndexMode.flat(mode.metric()), IndexParameters.NONE),
+                        false));
         apply(
                 new AttachmentChange.Named(
                         field, Ids.range(FIRST, vectors.size()).toList(), vectors));
+        apply(new AttachmentChange.Define(field, true));
     }
 
     private static float[][] mainVectors(int rows) {
@@ -237,7 +303,10 @@ class FieldGraphIT {
     }
 
     private IndexState built() {
-        return engine.engine().indexBuilt(id).join();
+        engine.engine().checkpoint();
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> engine.engine().indexProgress(id).phase() == IndexState.Phase.READY);
+        return engine.engine().indexState(id);
     }
 
     private Hits search(float[] query, Query.Options options) {

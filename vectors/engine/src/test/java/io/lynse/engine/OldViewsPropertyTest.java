@@ -12,6 +12,7 @@ import io.lynse.engine.flush.FlushPhase;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.ReadView;
@@ -162,7 +163,7 @@ class OldViewsPropertyTest {
                                 Lsn.NONE,
                                 Lsn.NONE,
                                 flushes,
-                                null,
+                                GraphRequest.NONE,
                                 indexing,
                                 Long.MAX_VALUE)) {
             for (int step = 0; step < STEPS; step++) {

@@ -248,13 +248,11 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public void setIndex(CollectionId id, String mode, int m, int efConstruction) {
-        var setting =
-                IndexSetting.newBuilder()
-                        .setMode(mode)
-                        .setParameters(
-                                IndexParameters.newBuilder()
-                                        .setM(m)
-                                        .setEfConstruction(efConstruction));
+        setIndex(id, mode, IndexParameters.newBuilder().setM(m).setEfConstruction(efConstruction));
+    }
+
+    public void setIndex(CollectionId id, String mode, IndexParameters.Builder parameters) {
+        var setting = IndexSetting.newBuilder().setMode(mode).setParameters(parameters);
         apply(
                 EntryType.UPDATE_COLLECTION,
                 UpdateCollection.newBuilder()

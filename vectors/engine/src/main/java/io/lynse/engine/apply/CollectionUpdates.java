@@ -354,8 +354,11 @@ public final class CollectionUpdates {
                                 + "' already exists with a different configuration");
             }
         }
-        if (existing == null || define.replaceIndex())
-            catalog = catalog.with(record.withVectorField(field));
+        if (existing == null || define.replaceIndex()) {
+            CollectionRecord changed = record.withVectorField(field);
+            catalog = catalog.with(changed);
+            collections.requestIndex(changed);
+        }
         return new CollectionChanged(record.info());
     }
 

@@ -1,6 +1,7 @@
 package io.lynse.engine.codeindex;
 
 import io.lynse.engine.cache.BuildMemory;
+import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.index.codes.CodeFormat;
 import io.lynse.engine.index.codes.RowCodes;
 import io.lynse.engine.index.codes.SourceVectors;
@@ -18,20 +19,10 @@ import java.io.IOException;
 /** Identifies a {@link CodeIndex}. The number of probes is not part of it, so it needs no build. */
 public record CodeIndexKey(
         IndexedVectors vectors, Metric metric, CodeFormat format, @Nullable ListSpec lists)
-        implements VectorIndexKey<CodeIndex> {
+        implements SegmentIndexKey<CodeIndex> {
 
     public static CodeIndexKey of(IndexedVectors vectors, CodeIndexSpec spec) {
         return new CodeIndexKey(vectors, spec.metric(), spec.format(), spec.lists());
-    }
-
-    @Override
-    public int rowsMin() {
-        return CodeIndex.ROWS_MIN;
-    }
-
-    @Override
-    public int rows(CodeIndex index) {
-        return index.rows();
     }
 
     /** Returns null if there are too few vectors, or if float32 cannot score one of them. */

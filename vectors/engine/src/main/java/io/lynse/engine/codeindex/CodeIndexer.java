@@ -9,7 +9,6 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.model.CollectionId;
 import io.lynse.storage.resource.TaskGroup;
 
-import org.apache.lucene.util.Accountable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps the code indexes of one engine's segments, and the graphs of their named fields, in line
- * with the catalog. A periodic check requests the missing indexes and removes the unwanted ones,
- * which covers flushes, merges, restarts and changes of the mode alike. Thread-safe.
+ * Keeps the code indexes of one engine's segments in line with the catalog. A periodic check
+ * requests the missing indexes and removes the unwanted ones, which covers flushes, merges,
+ * restarts and changes of the mode alike. Thread-safe.
  */
 public final class CodeIndexer implements AutoCloseable {
 
@@ -34,7 +33,7 @@ public final class CodeIndexer implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
     private static final Duration WAIT_INTERVAL = Duration.ofMillis(20);
 
-    /** A graph build can take minutes, so it stops if its segment or its mode is gone. */
+    /** A build can take minutes, so it stops if its segment or its mode is gone. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final IndexState NO_INDEX = new IndexState(IndexState.Phase.NONE, 0, 0, null);
@@ -44,7 +43,7 @@ public final class CodeIndexer implements AutoCloseable {
         List<CollectionId> ids();
 
         /** Returns the indexes that each segment should have. None if the collection is dropped. */
-        List<VectorIndexKey<?>> wanted(CollectionId id);
+        List<CodeIndexKey> wanted(CollectionId id);
 
         /** Returns a retained view, or throws if the collection is unavailable. */
         ReadView view(CollectionId id);
@@ -108,7 +107,7 @@ public final class CodeIndexer implements AutoCloseable {
 
     /** Returns the state of all code indexes of a collection. */
     public IndexState state(CollectionId id) {
-        List<VectorIndexKey<?>> keys = collections.wanted(id);
+        List<CodeIndexKey> keys = collections.wanted(id);
         if (keys.isEmpty()) return NO_INDEX;
         Coverage coverage = inspect(id, keys, false);
         // A few new segments do not make an index unready.
@@ -117,7 +116,7 @@ public final class CodeIndexer implements AutoCloseable {
 
     /** Returns the progress of all code indexes for the live rows of a view. */
     public IndexState progress(CollectionId id, ReadView view) {
-        List<VectorIndexKey<?>> keys = collections.wanted(id);
+        List<CodeIndexKey> keys = collections.wanted(id);
         if (keys.isEmpty()) return NO_INDEX;
         int memtableRows = view.memtables().stream().mapToInt(MemtableView::size).sum();
         long unindexed = memtableRows;
@@ -125,8 +124,8 @@ public final class CodeIndexer implements AutoCloseable {
         for (SegmentView segment : view.segments()) {
             long missingBefore = coverage.pending + coverage.refused;
             boolean large = false;
-            for (VectorIndexKey<?> key : keys) {
-                if (segment.size() < key.rowsMin()) continue;
+            for (CodeIndexKey key : keys) {
+                if (segment.size() < CodeIndex.ROWS_MIN) continue;
                 large = true;
                 count(segment, key, coverage);
             }
@@ -134,9 +133,7 @@ public final class CodeIndexer implements AutoCloseable {
             if (!large || coverage.pending + coverage.refused > missingBefore)
                 unindexed += segment.maxLiveRows();
         }
-        boolean building =
-                coverage.pending > 0
-                        || keys.stream().anyMatch(key -> memtableRows >= key.rowsMin());
+        boolean building = coverage.pending > 0 || memtableRows >= CodeIndex.ROWS_MIN;
         IndexState state = state(coverage, building);
         long live = view.counts().live();
         return new IndexState(state.phase(), live, Math.max(0, live - unindexed), state.problem());
@@ -194,7 +191,7 @@ public final class CodeIndexer implements AutoCloseable {
 
     private void checkAll() {
         for (CollectionId id : collections.ids()) {
-            List<VectorIndexKey<?>> keys = collections.wanted(id);
+            List<CodeIndexKey> keys = collections.wanted(id);
             if (keys.isEmpty() && cache.bytes() == 0) continue;
             try {
                 inspect(id, keys, true);
@@ -208,14 +205,14 @@ public final class CodeIndexer implements AutoCloseable {
     /**
      * @param update whether to request the missing indexes and remove all others
      */
-    private Coverage inspect(CollectionId id, List<VectorIndexKey<?>> keys, boolean update) {
+    private Coverage inspect(CollectionId id, List<CodeIndexKey> keys, boolean update) {
         var coverage = new Coverage();
         try (ReadView view = collections.view(id)) {
             if (update) view.segments().forEach(segment -> cache.retainOnly(segment, keys));
             for (SegmentView segment : view.segments()) {
-                for (VectorIndexKey<?> key : keys) {
+                for (CodeIndexKey key : keys) {
                     coverage.rows += segment.size();
-                    if (segment.size() < key.rowsMin()) continue;
+                    if (segment.size() < CodeIndex.ROWS_MIN) continue;
                     count(segment, key, coverage);
                     if (update) cache.buildRequired(segment, key);
                 }
@@ -226,13 +223,12 @@ public final class CodeIndexer implements AutoCloseable {
         return coverage;
     }
 
-    private <T extends Accountable> void count(
-            SegmentView segment, VectorIndexKey<T> key, Coverage coverage) {
+    private void count(SegmentView segment, CodeIndexKey key, Coverage coverage) {
         switch (cache.status(segment, key)) {
             case READY -> {
                 // This counts as a use, so the cache never evicts a wanted index.
-                T index = cache.find(segment, key);
-                if (index != null) coverage.indexed += key.rows(index);
+                CodeIndex index = cache.find(segment, key);
+                if (index != null) coverage.indexed += index.rows();
             }
             case PENDING -> coverage.pending += segment.size();
             case REFUSED -> {
@@ -253,8 +249,8 @@ public final class CodeIndexer implements AutoCloseable {
                                         + coverage.refused
                                         + " rows failed (see the log) or does not fit in the "
                                         + (cache.bytesMax() >> 20)
-                                        + " MiB that quantized, IVF and SPANN indexes share with"
-                                        + " the graphs of named fields; increase the heap or"
+                                        + " MiB that quantized, IVF and SPANN indexes share;"
+                                        + " increase the heap or"
                                         + " lynse.code-index-memory, or choose a mode with smaller"
                                         + " codes");
         IndexState.Phase phase =

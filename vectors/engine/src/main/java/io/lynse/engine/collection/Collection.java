@@ -4,7 +4,7 @@ import io.lynse.engine.filter.Filter;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.indexfile.StoredIndexes;
@@ -95,7 +95,7 @@ public final class Collection implements AutoCloseable {
                 /* createdLsn= */ Lsn.NONE,
                 /* flushedLsn= */ Lsn.NONE,
                 flushScheduler,
-                /* requestedIndex= */ null,
+                /* requestedIndex= */ GraphRequest.NONE,
                 new IndexScheduler(GraphBuilds.ofThisProcess()),
                 /* verifyOnOpenBytes= */ Long.MAX_VALUE);
     }
@@ -120,7 +120,7 @@ public final class Collection implements AutoCloseable {
             Lsn createdLsn,
             Lsn flushedLsn,
             FlushScheduler flushScheduler,
-            @Nullable HnswIndex requestedIndex,
+            GraphRequest requestedIndex,
             IndexScheduler indexScheduler,
             long verifyOnOpenBytes) {
         CollectionFiles files = null;
@@ -167,6 +167,8 @@ public final class Collection implements AutoCloseable {
                             index,
                             verifyOnOpen);
             opened.set(collection);
+            // A graph may have been loaded before the listener could report it.
+            state.run(() -> index.onReaderPublished(state.latest().reader()));
             return collection;
         } catch (IOException | RuntimeException cause) {
             throw openFailure(path, reader, files, cause);
@@ -219,6 +221,7 @@ public final class Collection implements AutoCloseable {
      */
     public boolean scrub(ScrubRateLimiter rateLimiter) {
         files.indexes().verify(rateLimiter);
+        files.merges().graphs().verify(rateLimiter::acquire);
         return state.scrub(CollectionScrub.ofFilesAndRows(rateLimiter));
     }
 
@@ -430,16 +433,16 @@ public final class Collection implements AutoCloseable {
     }
 
     /**
-     * Sets the index to build, or none if null. Searches stay exact until {@link #indexBuilt}
-     * completes. Does nothing if the collection has failed, because the index is requested again
-     * when it is reopened.
+     * Sets the graphs to build. Searches stay exact until {@link #indexBuilt} completes. Does
+     * nothing if the collection has failed, because the index is requested again when it is
+     * reopened.
      */
-    public void requestIndex(@Nullable HnswIndex requestedIndex) {
+    public void requestIndex(GraphRequest requestedIndex) {
         state.run(
                 () -> {
                     // Flush first, so that the build covers all rows.
-                    if (requestedIndex != null) state.flushAll();
-                    state.flushCycle().hasGraph(requestedIndex != null);
+                    if (requestedIndex.hasLinks()) state.flushAll();
+                    state.flushCycle().hasGraph(requestedIndex.hasLinks());
                     index.request(requestedIndex, state.latest().reader());
                     files.writer().maybeMerge();
                 });
@@ -458,9 +461,10 @@ public final class Collection implements AutoCloseable {
         state.run(files.writer()::maybeMerge);
     }
 
-    /** Returns the requested HNSW index, or null if the collection uses exact search. */
-    public @Nullable HnswIndex index() {
-        return index.requested();
+    /** Verifies the derived files soon, because a read has failed unexpectedly. Does not block. */
+    public void requestVerification() {
+        files.indexes().requestVerification();
+        files.merges().graphs().requestVerification();
     }
 
     /** Returns the field, text and sparse indexes of the large segments. */

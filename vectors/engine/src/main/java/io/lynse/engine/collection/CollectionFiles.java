@@ -4,8 +4,8 @@ import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.index.hnsw.RandomAccessReader;
 import io.lynse.engine.index.hnsw.SidecarDirectory;
-import io.lynse.engine.index.hnsw.VectorsFormat;
 import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.files.DurableFiles;
@@ -97,7 +97,7 @@ final class CollectionFiles implements AutoCloseable {
         var directory = new CheckedDirectory(indexes);
         try {
             mapped.setReadAdvice(
-                    (name, context) -> Optional.of(VectorsFormat.readAdvice(name, context)));
+                    (_, context) -> Optional.of(RandomAccessReader.readAdvice(context)));
             sidecars.deleteOrphans();
             boolean exists = DirectoryReader.indexExists(directory);
             var buildCounter = new GraphBuildCounter();
@@ -266,6 +266,7 @@ final class CollectionFiles implements AutoCloseable {
     @Override
     public void close() throws IOException {
         indexes.stop();
+        merges.graphs().stop();
         try (directory) {
             writer.rollback();
         }

@@ -2,16 +2,13 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphMerges;
-import io.lynse.engine.index.hnsw.GraphSearch;
-import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
-import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.DirectoryReader;
-import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -22,34 +19,34 @@ import java.util.concurrent.CompletableFuture;
 final class CollectionIndex {
 
     private final GraphMerges merges;
-    private volatile @Nullable HnswIndex requested;
+    private volatile GraphRequest requested;
     private volatile IndexState state;
     private volatile CompletableFuture<IndexState> built = new CompletableFuture<>();
 
     /**
      * @param reader a reader over the current segments
      */
-    CollectionIndex(GraphMerges merges, @Nullable HnswIndex requested, DirectoryReader reader) {
+    CollectionIndex(GraphMerges merges, GraphRequest requested, DirectoryReader reader) {
         this.merges = merges;
         this.requested = requested;
-        merges.request(requested == null ? null : requested.graph());
+        merges.request(requested);
         state = merges.state(reader);
         onReaderPublished(reader);
     }
 
-    @Nullable HnswIndex requested() {
+    GraphRequest requested() {
         return requested;
     }
 
     IndexState state() {
-        return merges.withMemoryProblem(state);
+        return merges.withGraphProblem(state);
     }
 
     /** Returns the progress of the graph for the live rows of a view. */
     IndexState progress(ReadView view) {
-        HnswIndex index = requested;
+
         IndexState current = state();
-        if (index == null) return current;
+        if (!requested.hasLinks()) return current;
         int memtableRows = view.memtables().stream().mapToInt(MemtableView::size).sum();
         boolean building =
                 current.phase() != IndexState.Phase.FAILED
@@ -58,12 +55,12 @@ final class CollectionIndex {
         return new IndexState(
                 building ? IndexState.Phase.BUILDING : current.phase(),
                 live,
-                live - unlinkedRows(view, index.graph().metric()),
+                live - unlinkedRows(view),
                 current.problem());
     }
 
     boolean isLoadingGraph() {
-        return merges.isLoadingGraph();
+        return merges.graphs().isLoading();
     }
 
     GraphBuildCounter.Counts builds() {
@@ -78,9 +75,9 @@ final class CollectionIndex {
         return built.copy();
     }
 
-    void request(@Nullable HnswIndex index, DirectoryReader reader) {
+    void request(GraphRequest index, DirectoryReader reader) {
         requested = index;
-        merges.request(index == null ? null : index.graph());
+        merges.request(index);
         // Otherwise, callers that wait for the previous index now wait for this one.
         if (built.isDone()) built = new CompletableFuture<>();
         onReaderPublished(reader);
@@ -100,8 +97,9 @@ final class CollectionIndex {
         return now.linked() > linked;
     }
 
-    /** Releases callers that are waiting for the index. */
+    /** Stops the work on graphs, and releases callers that are waiting for the index. */
     void close() {
+        merges.graphs().stop();
         built.complete(state);
     }
 
@@ -109,10 +107,10 @@ final class CollectionIndex {
      * Returns an upper bound for the live rows that a graph search must still scan, because no
      * graph for the metric covers them.
      */
-    private static long unlinkedRows(ReadView view, Metric metric) {
+    private long unlinkedRows(ReadView view) {
         long rows = 0;
         for (SegmentView segment : view.segments()) {
-            if (!GraphSearch.hasGraph(segment.reader(), metric)) rows += segment.maxLiveRows();
+            if (!merges.graphs().covers(segment.reader())) rows += segment.maxLiveRows();
         }
         for (MemtableView memtable : view.memtables()) rows += memtable.size();
         return Math.min(rows, view.counts().live());

@@ -1,8 +1,8 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.flush.FlushScheduler;
-import io.lynse.engine.index.hnsw.GraphSegments;
 import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.memtable.Layers;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.ReadView;
@@ -88,7 +88,7 @@ final class CollectionState implements FlushCycle.Owner {
         this.indexScheduler = indexScheduler;
         segmentWriter = new SegmentWriter(files, flushScheduler.thresholds());
         flushCycle = new FlushCycle(this, lock, segmentWriter, flushScheduler);
-        flushCycle.hasGraph(index.requested() != null);
+        flushCycle.hasGraph(index.requested().hasLinks());
         published = Layers.of(stored);
         view = new ReadView(published, files.initialCommit().counts(), applied, dimension);
         this.dimension = dimension;
@@ -324,7 +324,7 @@ final class CollectionState implements FlushCycle.Owner {
         }
         try {
             // A pass can take hours, and must not keep a replaced graph in memory.
-            if (reader.leaves().stream().anyMatch(leaf -> GraphSegments.hasGraph(leaf.reader()))) {
+            if (reader.leaves().stream().anyMatch(leaf -> SegmentGraph.existsIn(leaf.reader()))) {
                 DirectoryReader shared = reader;
                 reader = files.readDetached(shared);
                 releaseReader(shared);

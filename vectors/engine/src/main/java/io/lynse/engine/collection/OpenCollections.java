@@ -4,7 +4,7 @@ import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.flush.FlushScheduler;
-import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.error.LynseError;
@@ -103,7 +103,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                             record.created(),
                             flushedLsn,
                             flushScheduler,
-                            HnswIndex.of(record.info().indexMode(), record.indexParameters()),
+                            graphsOf(record),
                             indexScheduler,
                             verifyOnOpenBytes));
         } catch (CollectionUnavailableException cause) {
@@ -237,7 +237,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public void requestIndex(CollectionRecord record) {
         Collection found = open.get(record.info().id());
         if (found != null) {
-            found.requestIndex(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
+            found.requestIndex(graphsOf(record));
         }
     }
 
@@ -486,5 +486,10 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                             "failed to delete the directory of a dropped collection; the next"
                                     + " startup will retry");
         }
+    }
+
+    private static GraphRequest graphsOf(CollectionRecord record) {
+        return GraphRequest.of(
+                record.info().indexMode(), record.indexParameters(), record.vectorFields());
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.engine.index.hnsw.RandomAccessReader;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowHash;
 import io.lynse.engine.row.RowKey;
@@ -31,9 +32,19 @@ final class SegmentRows implements PartRows {
      */
     private static final int READS_PER_BATCH = 32;
 
+    /**
+     * After this many consecutive steps to a nearby row, the reads are a scan, and use read-ahead.
+     */
+    private static final int SCAN_STEPS = 32;
+
+    private static final int NEARBY_ROWS = 16;
+
     private final LeafReader reader;
     private final LongAdder sharedReads;
     private long reads;
+    private @Nullable RandomAccessReader randomAccess;
+    private int lastDoc;
+    private int nearbySteps;
     private @Nullable BinaryDocValues keys;
     private @Nullable BinaryDocValues fields;
     private @Nullable BinaryDocValues attachments;
@@ -63,9 +74,9 @@ final class SegmentRows implements PartRows {
 
     @Override
     public EncodedAttachments attachments(int doc) throws IOException {
-        countRead();
+        beginRead(doc);
         if (attachments == null || attachments.docID() > doc) {
-            attachments = reader.getBinaryDocValues(RowDocument.ATTACHMENTS);
+            attachments = openBinary(RowDocument.ATTACHMENTS);
         }
         if (attachments == null || !attachments.advanceExact(doc)) return EncodedAttachments.NONE;
         BytesRef value = attachments.binaryValue();
@@ -74,10 +85,10 @@ final class SegmentRows implements PartRows {
 
     @Override
     public @Nullable ByteBuffer multivectorContent(int doc, String field) throws IOException {
-        countRead();
+        beginRead(doc);
         BinaryDocValues column = multivectors.get(field);
         if (column == null || column.docID() > doc) {
-            column = reader.getBinaryDocValues(RowDocument.multivectorColumn(field));
+            column = openBinary(RowDocument.multivectorColumn(field));
             if (column == null) return null;
             multivectors.put(field, column);
         }
@@ -106,8 +117,12 @@ final class SegmentRows implements PartRows {
 
     @Override
     public float[] vector(int doc) throws IOException {
-        countRead();
-        if (vectors == null) vectors = LuceneSegment.vectorValues(reader);
+        beginRead(doc);
+        if (vectors == null)
+            vectors =
+                    randomAccess == null
+                            ? LuceneSegment.vectorValues(reader)
+                            : randomAccess.vectors();
         return vectors.vectorValue(doc);
     }
 
@@ -126,10 +141,9 @@ final class SegmentRows implements PartRows {
 
     private BinaryDocValues binary(@Nullable BinaryDocValues current, String field, int doc)
             throws IOException {
-        countRead();
         BinaryDocValues values =
-                current == null || current.docID() > doc
-                        ? reader.getBinaryDocValues(field)
+                beginRead(doc) || current == null || current.docID() > doc
+                        ? openBinary(field)
                         : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
@@ -137,13 +151,38 @@ final class SegmentRows implements PartRows {
 
     private NumericDocValues numeric(@Nullable NumericDocValues current, String field, int doc)
             throws IOException {
-        countRead();
         NumericDocValues values =
-                current == null || current.docID() > doc
-                        ? reader.getNumericDocValues(field)
+                beginRead(doc) || current == null || current.docID() > doc
+                        ? openNumeric(field)
                         : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
+    }
+
+    private @Nullable BinaryDocValues openBinary(String field) throws IOException {
+        return randomAccess == null ? reader.getBinaryDocValues(field) : randomAccess.binary(field);
+    }
+
+    private @Nullable NumericDocValues openNumeric(String field) throws IOException {
+        return randomAccess == null
+                ? reader.getNumericDocValues(field)
+                : randomAccess.numeric(field);
+    }
+
+    /** Returns whether the columns must be opened again, because a scan has begun. */
+    private boolean beginRead(int doc) throws IOException {
+        if (reads == 0) randomAccess = RandomAccessReader.ofLarge(reader);
+        countRead();
+        if (randomAccess == null || doc == lastDoc) return false;
+        nearbySteps = doc > lastDoc && doc - lastDoc <= NEARBY_ROWS ? nearbySteps + 1 : 0;
+        lastDoc = doc;
+        if (nearbySteps < SCAN_STEPS) return false;
+        randomAccess = null;
+        keys = fields = attachments = null;
+        clocks = places = hashes = null;
+        vectors = null;
+        multivectors.clear();
+        return true;
     }
 
     private void countRead() {

@@ -1,6 +1,6 @@
 package io.lynse.engine.memtable;
 
-import io.lynse.engine.index.hnsw.GraphSegments;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.model.ElementType;
 
 import org.apache.lucene.index.DirectoryReader;
@@ -120,7 +120,7 @@ public final class SegmentSet {
     public void warm(SegmentSet previous) throws IOException {
         if (previous.segments.stream().noneMatch(segment -> segment.norms().isComputed())) return;
         for (LuceneSegment segment : segments) {
-            if (!GraphSegments.hasGraph(segment.reader())) segment.norms().of(segment);
+            if (!SegmentGraph.existsIn(segment.reader())) segment.norms().of(segment);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.engine.index.MappedVectors;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.model.ElementType;
+import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.util.FixedBitSet;
@@ -106,6 +108,7 @@ public final class SegmentView implements ViewPart {
     }
 
     /** Returns whether every row is live. */
+    @Override
     public boolean isAllLive() {
         return reader().getLiveDocs() == null && !mayHoldTombstones();
     }
@@ -114,11 +117,22 @@ public final class SegmentView implements ViewPart {
      * Returns an upper bound for the number of live rows. It is exact if no memtable overrides a
      * row of this segment.
      */
+    @Override
     public int maxLiveRows() {
         int stored = reader().numDocs();
         return isOverriddenBy(frozen) || isOverriddenBy(active)
                 ? stored
                 : stored - segment.tombstoneCount();
+    }
+
+    @Override
+    public @Nullable SegmentGraph graph(Metric metric) {
+        return SegmentGraph.find(reader(), null, metric);
+    }
+
+    @Override
+    public SegmentView segment() {
+        return this;
     }
 
     /** Returns the memory-mapped vectors of the segment. */

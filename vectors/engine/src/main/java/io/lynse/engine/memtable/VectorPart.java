@@ -1,6 +1,8 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.model.ElementType;
+import io.lynse.model.index.Metric;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,4 +45,24 @@ public interface VectorPart {
 
     /** Returns an upper bound for the norms of all vectors. */
     float largestNorm() throws IOException;
+
+    /** Returns whether every row is known to be live. */
+    default boolean isAllLive() {
+        return false;
+    }
+
+    /** Returns an upper bound for the number of live rows. */
+    default int maxLiveRows() {
+        return size();
+    }
+
+    /** Returns the graph of these vectors for a metric, or null if none is ready. */
+    default @Nullable SegmentGraph graph(Metric metric) {
+        return null;
+    }
+
+    /** Returns the segment that stores the vectors, or null for a memtable. */
+    default @Nullable SegmentView segment() {
+        return null;
+    }
 }

@@ -2,6 +2,8 @@ package io.lynse.engine.named;
 
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.index.hnsw.AttachedVectors;
+import io.lynse.engine.index.hnsw.VectorDocs;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentNorms;
 import io.lynse.engine.memtable.SegmentView;
@@ -34,7 +36,7 @@ final class FieldDirectory implements Accountable {
             float largest = 0;
             for (int doc = 0; doc < segment.size(); doc++) {
                 if (doc % ROWS_PER_CANCEL_CHECK == 0) memory.reserve(0);
-                Vectors found = field.find(rows, doc);
+                Vectors found = field.find(rows.attachments(doc));
                 if (found == null) continue;
                 found.copyRow(0, vector);
                 docs[count] = doc;
@@ -43,26 +45,28 @@ final class FieldDirectory implements Accountable {
                 count++;
             }
             return new FieldDirectory(
-                    Arrays.copyOf(docs, count), Arrays.copyOf(norms, count), largest);
+                    VectorDocs.of(Arrays.copyOf(docs, count), segment.size()),
+                    Arrays.copyOf(norms, count),
+                    largest);
         }
     }
 
-    private final int[] docs;
+    private final VectorDocs docs;
     private final float[] norms;
     private final float largestNorm;
 
-    private FieldDirectory(int[] docs, float[] norms, float largestNorm) {
+    private FieldDirectory(VectorDocs docs, float[] norms, float largestNorm) {
         this.docs = docs;
         this.norms = norms;
         this.largestNorm = largestNorm;
     }
 
     int size() {
-        return docs.length;
+        return docs.size();
     }
 
-    int doc(int ordinal) {
-        return docs[ordinal];
+    VectorDocs docs() {
+        return docs;
     }
 
     /** Returns the norms by ordinal. The caller must not modify the array. */
@@ -76,6 +80,6 @@ final class FieldDirectory implements Accountable {
 
     @Override
     public long ramBytesUsed() {
-        return (long) ENTRY_BYTES * docs.length;
+        return (long) ENTRY_BYTES * docs.size();
     }
 }

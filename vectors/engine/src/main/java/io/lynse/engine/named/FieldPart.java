@@ -1,41 +1,60 @@
 package io.lynse.engine.named;
 
 import io.lynse.engine.index.StoredElements;
+import io.lynse.engine.index.hnsw.AttachedVectors;
+import io.lynse.engine.index.hnsw.SegmentGraph;
+import io.lynse.engine.index.hnsw.VectorDocs;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.VectorRows;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.model.ElementType;
+import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The vectors of a named field in one segment of a view. Row numbers are the ordinals of the {@link
- * FieldDirectory}.
+ * VectorDocs}.
  *
+ * @param graph the graph for the search's metric, or null
+ * @param directory null if there is a graph, whose scans need no norms
  * @param packed the packed copy, or null to read each vector from the row's attachments
  */
 record FieldPart(
         SegmentView segment,
         AttachedVectors field,
-        FieldDirectory directory,
+        VectorDocs docs,
+        @Nullable SegmentGraph graph,
+        @Nullable FieldDirectory directory,
         @Nullable PackedVectors packed)
         implements VectorPart {
+    FieldPart(
+            SegmentView segment,
+            AttachedVectors field,
+            FieldDirectory directory,
+            @Nullable PackedVectors packed) {
+        this(segment, field, directory.docs(), null, directory, packed);
+    }
+
+    FieldPart(SegmentView segment, AttachedVectors field, SegmentGraph graph) {
+        this(segment, field, graph.docs(), graph, null, null);
+    }
 
     @Override
     public int size() {
-        return directory.size();
+        return docs.size();
     }
 
     @Override
     public boolean isLive(int ordinal) {
-        return segment.isLive(directory.doc(ordinal));
+        return segment.isLive(docs.doc(ordinal));
     }
 
     @Override
@@ -57,13 +76,13 @@ record FieldPart(
         return new VectorRows() {
             @Override
             public BytesRef key(int ordinal) throws IOException {
-                return rows.key(directory.doc(ordinal));
+                return rows.key(docs.doc(ordinal));
             }
 
             @Override
             public float[] vector(int ordinal) throws IOException {
                 if (packed == null) {
-                    field.get(rows, directory.doc(ordinal)).copyRow(0, vector);
+                    field.get(rows.attachments(docs.doc(ordinal))).copyRow(0, vector);
                 } else {
                     long offset = (long) ordinal * field.rowBytes();
                     StoredElements.read(elements(), packed.memory(), offset, vector, vector.length);
@@ -80,21 +99,26 @@ record FieldPart(
 
     @Override
     public float[] norms() {
-        return directory.norms();
+        return Objects.requireNonNull(directory).norms();
     }
 
     @Override
     public float largestNorm() {
-        return directory.largestNorm();
+        return Objects.requireNonNull(directory).largestNorm();
     }
 
-    /** Converts a set of documents to the set of their ordinals. */
-    FixedBitSet ordinalsOf(FixedBitSet docs) {
-        if (size() == segment.size()) return docs;
-        var ordinals = new FixedBitSet(size());
-        for (int ordinal = 0; ordinal < size(); ordinal++) {
-            if (docs.get(directory.doc(ordinal))) ordinals.set(ordinal);
-        }
-        return ordinals;
+    @Override
+    public boolean isAllLive() {
+        return segment.isAllLive();
+    }
+
+    @Override
+    public int maxLiveRows() {
+        return Math.min(size(), segment.maxLiveRows());
+    }
+
+    @Override
+    public @Nullable SegmentGraph graph(Metric metric) {
+        return graph;
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.engine.named;
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.codeindex.IndexedVectors;
+import io.lynse.engine.index.hnsw.AttachedVectors;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.model.Deadline;

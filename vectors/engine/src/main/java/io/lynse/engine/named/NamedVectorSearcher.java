@@ -5,6 +5,8 @@ import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.codeindex.IndexedVectors;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.Distances;
+import io.lynse.engine.index.hnsw.AttachedVectors;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.index.kernels.ScanOptions;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
@@ -12,7 +14,6 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.search.ApproximateIndex;
 import io.lynse.engine.search.ApproximateIndexes;
-import io.lynse.engine.search.FieldGraph;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.RankedRows;
 import io.lynse.engine.search.Searcher;
@@ -42,10 +43,10 @@ import java.util.OptionalDouble;
  * <p>If the mode of the field has a code index or a graph, that index selects the candidates. They
  * are re-ranked from the attachments, so the field needs no other copy in memory.
  *
- * <p>The scan uses what the {@link SegmentIndexCache} can hold, and the results do not depend on
- * it. From fastest to slowest, it reads the {@link QuantizedField}, the {@link PackedVectors}, or
- * the attachments that the {@link FieldDirectory} lists. Memtables, and segments without a
- * directory, are scored row by row.
+ * <p>A scan of a segment without a graph uses what the {@link SegmentIndexCache} can hold, and the
+ * results do not depend on it. From fastest to slowest, it reads the {@link QuantizedField}, the
+ * {@link PackedVectors}, or the attachments that the {@link FieldDirectory} lists. Memtables, and
+ * segments without a directory, are scored row by row.
  */
 public final class NamedVectorSearcher {
 
@@ -76,7 +77,7 @@ public final class NamedVectorSearcher {
         this.approximateIndexes = approximateIndexes;
     }
 
-    /** Identifies the vectors of a field for its code index or graph. */
+    /** Identifies the vectors of a field for its code index. */
     public IndexedVectors vectorsOf(VectorField field) {
         return new IndexedField(AttachedVectors.of(field), cache);
     }
@@ -149,13 +150,22 @@ public final class NamedVectorSearcher {
         /** Scans a segment with the kernels. Returns false if the segment has no directory. */
         private boolean scan(SegmentView segment, int partIndex, @Nullable FixedBitSet selected)
                 throws IOException {
+            SegmentGraph graph = SegmentGraph.find(segment.reader(), field, metric);
+            if (graph != null) {
+                searchGraph(new FieldPart(segment, field, graph), partIndex, selected);
+                return true;
+            }
             FieldDirectory directory =
                     cache.getOrBuild(segment, new FieldDirectory.DirectoryKey(field), deadline);
             if (directory == null) return false;
             if (directory.size() == 0) return true;
             var attached = new FieldPart(segment, field, directory, null);
-            FixedBitSet ordinals = selected == null ? null : attached.ordinalsOf(selected);
-            ApproximateIndex index = findIndex(attached, ordinals);
+            FixedBitSet ordinals = selected == null ? null : directory.docs().ordinalsOf(selected);
+            ApproximateIndex index =
+                    allowsApproximation()
+                            ? approximateIndexes.findForField(
+                                    segment, definition, vectorsOf(definition))
+                            : null;
             if (index != null) {
                 scan(attached, null, index, partIndex, ordinals);
                 return true;
@@ -189,20 +199,22 @@ public final class NamedVectorSearcher {
             return true;
         }
 
-        /**
-         * Returns what selects the candidates of a segment, or null if all its vectors are scanned.
-         */
-        private @Nullable ApproximateIndex findIndex(FieldPart part, @Nullable FixedBitSet ordinals)
+        /** Searches a segment as that of a main vector is searched. */
+        private void searchGraph(FieldPart part, int partIndex, @Nullable FixedBitSet selected)
                 throws IOException {
-            if (metric != definition.metric() || !query.options().allowsApproximation())
-                return null;
-            FieldGraph graph =
-                    approximateIndexes.findGraphForField(
-                            part.segment(), definition, vectorsOf(definition));
-            return graph == null
-                    ? approximateIndexes.findForField(
-                            part.segment(), definition, vectorsOf(definition))
-                    : graph.search(part, ordinals, query);
+            if (part.size() == 0) return;
+            ApproximateIndex index =
+                    allowsApproximation() ? ApproximateIndexes.graphOf(definition) : null;
+            scan(
+                    part,
+                    null,
+                    index,
+                    partIndex,
+                    selected == null ? null : part.docs().ordinalsOf(selected));
+        }
+
+        private boolean allowsApproximation() {
+            return metric == definition.metric() && query.options().allowsApproximation();
         }
 
         private void scan(
@@ -212,7 +224,7 @@ public final class NamedVectorSearcher {
                 int partIndex,
                 @Nullable FixedBitSet ordinals)
                 throws IOException {
-            FieldDirectory directory = part.directory();
+
             try {
                 searcher.scan(
                         part,
@@ -222,8 +234,13 @@ public final class NamedVectorSearcher {
                         metric,
                         new Query(
                                 query.vector(),
-                                new Query.Options(query.options().k(), false, 0, threshold())),
-                        (ordinal, score) -> ranked.offer(partIndex, directory.doc(ordinal), score));
+                                new Query.Options(
+                                        query.options().k(),
+                                        false,
+                                        query.options().beam(),
+                                        threshold())),
+                        (ordinal, score) ->
+                                ranked.offer(partIndex, part.docs().doc(ordinal), score));
             } finally {
                 Reference.reachabilityFence(quantized);
             }
@@ -243,7 +260,7 @@ public final class NamedVectorSearcher {
             for (int row = 0; row < part.size(); row++) {
                 if (row % ROWS_PER_DEADLINE_CHECK == 0) checkDeadline();
                 if ((selected != null && !selected.get(row)) || !part.isLive(row)) continue;
-                Vectors found = field.find(rows, row);
+                Vectors found = field.find(rows.attachments(row));
                 if (found == null) continue;
                 found.copyRow(0, vector);
                 ranked.offer(partIndex, row, (float) distance.between(query.vector(), vector));

@@ -2,6 +2,7 @@ package io.lynse.engine.named;
 
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.index.hnsw.AttachedVectors;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.model.Vectors;
@@ -36,7 +37,7 @@ record PackedVectors(MemorySegment memory) implements Accountable {
             long offset = 0;
             for (int doc = 0; doc < segment.size(); doc++) {
                 if (doc % ROWS_PER_CANCEL_CHECK == 0) memory.reserve(0);
-                Vectors found = field.find(rows, doc);
+                Vectors found = field.find(rows.attachments(doc));
                 if (found == null) continue;
                 MemorySegment.copy(
                         MemorySegment.ofBuffer(found.data()), 0, packed, offset, field.rowBytes());

@@ -3,6 +3,7 @@ package io.lynse.engine.named;
 import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.index.hnsw.AttachedVectors;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.search.QuantizedVectorCache;

@@ -4,10 +4,7 @@ import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.codeindex.CodeIndex;
 import io.lynse.engine.codeindex.CodeIndexKey;
 import io.lynse.engine.codeindex.CodeIndexSpec;
-import io.lynse.engine.codeindex.GraphKey;
 import io.lynse.engine.codeindex.IndexedVectors;
-import io.lynse.engine.index.hnsw.DerivedGraph;
-import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.SegmentView;
@@ -24,19 +21,8 @@ public final class ApproximateIndexes {
 
     private final SegmentIndexCache codeIndexes;
     private final ScanKernels kernels;
-    private final GraphBuilds graphBuilds;
 
-    /** Creates an instance that finds no graphs of named fields. */
     public ApproximateIndexes(SegmentIndexCache codeIndexes, ScanKernels kernels) {
-        this(codeIndexes, kernels, GraphBuilds.ofThisProcess());
-    }
-
-    /**
-     * @param graphBuilds the instance with which the graphs of named fields are requested
-     */
-    public ApproximateIndexes(
-            SegmentIndexCache codeIndexes, ScanKernels kernels, GraphBuilds graphBuilds) {
-        this.graphBuilds = graphBuilds;
         this.codeIndexes = codeIndexes;
         this.kernels = kernels;
     }
@@ -80,17 +66,10 @@ public final class ApproximateIndexes {
                 : new CodeCandidates(_ -> index, _ -> true, spec.probes(), kernels);
     }
 
-    /**
-     * Returns the graph of a named field in one segment, or null if the field has none or it is not
-     * built yet.
-     */
-    public @Nullable FieldGraph findGraphForField(
-            SegmentView segment, VectorField field, IndexedVectors vectors) {
+    /** Returns the index that searches the graph of a named field, or null if its mode has none. */
+    public static @Nullable ApproximateIndex graphOf(VectorField field) {
         HnswIndex index = HnswIndex.of(field.indexMode(), field.parameters());
-        if (index == null) return null;
-        DerivedGraph graph =
-                codeIndexes.find(segment, new GraphKey(vectors, index.graph(), graphBuilds));
-        return graph == null ? null : new FieldGraph(index, graph, segment);
+        return index == null ? null : new GraphCandidates(index);
     }
 
     private boolean isIndexable(SegmentView segment, CodeIndexKey key) {

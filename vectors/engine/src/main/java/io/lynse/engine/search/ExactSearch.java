@@ -1,7 +1,7 @@
 package io.lynse.engine.search;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.index.hnsw.GraphSegments;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.index.kernels.RangeCursor;
 import io.lynse.engine.index.kernels.ScanKernels;
@@ -107,7 +107,7 @@ final class ExactSearch {
                     List<PartScan> pass =
                             passesByVectors.computeIfAbsent(key, _ -> new ArrayList<>());
                     if (pass.isEmpty()) passes.add(pass);
-                    pass.add(new PartScan(part, scan));
+                    pass.add(new PartScan(part, scan, request.index() != null));
                 }
             }
         }
@@ -116,7 +116,8 @@ final class ExactSearch {
 
     List<List<List<TopRows.Hit>>> finish(PendingScans pending) throws IOException {
         for (List<PartScan> all : pending.passes) {
-            List<PartScan> pass = scanGraphCodes(all, pending.first);
+            List<PartScan> pass =
+                    scanGraphCodes(all, pending.first.index(), pending.first.metric());
             if (pass.isEmpty()) continue;
             scan(
                     pass,
@@ -146,7 +147,9 @@ final class ExactSearch {
         var scan = new QueryScan(metric, query.vector(), query.options());
         if (!searchIndex(index, part, metric, scan, query.options())) {
             part.part().countReads(part.size());
-            scan(List.of(new PartScan(part, scan)), () -> quantized, metric);
+            List<PartScan> pass =
+                    scanGraphCodes(List.of(new PartScan(part, scan, index != null)), index, metric);
+            if (!pass.isEmpty()) scan(pass, () -> quantized, metric);
         }
         return scan.bestFirst();
     }
@@ -191,34 +194,37 @@ final class ExactSearch {
      *
      * @return the scans that remain
      */
-    private List<PartScan> scanGraphCodes(List<PartScan> pass, ViewSearch request)
+    private List<PartScan> scanGraphCodes(
+            List<PartScan> pass, @Nullable ApproximateIndex index, Metric metric)
             throws IOException {
-        if (!(pass.getFirst().part().part() instanceof SegmentView segment)) return pass;
-        GraphSegments.CodeScanner codes =
-                GraphSegments.codeScanner(segment.reader(), request.metric());
-        if (codes == null) return pass;
+        VectorPart vectors = pass.getFirst().part().part();
+        SegmentGraph graph = vectors.graph(metric);
+        if (graph == null || !graph.hasCodes()) return pass;
         var remaining = new ArrayList<PartScan>();
         for (PartScan each : pass) {
             SearchedPart part = each.part();
             QueryScan scan = each.scan();
             ComputePool.checkpoint();
-            boolean selective = part.size() < segment.size() / ROWS_PER_GRAPH_CODE;
+            boolean selective = part.size() < vectors.size() / ROWS_PER_GRAPH_CODE;
             boolean suitable =
                     scan.k() <= ViewSearch.SHARED_K_MAX
-                            && (selective || quantized(part, request.index()) == null);
+                            && (selective
+                                    || (graph.isMapped() && graph.hasLinks())
+                                    || quantized(part, index) == null);
             int[] candidates =
                     suitable
-                            ? codes.candidates(
+                            ? graph.scanCodes(
                                     part.batches(),
-                                    selective ? filterCodes.find(part) : null,
+                                    selective ? filterCodes.find(part, graph) : null,
                                     scan.query(),
                                     scan.k(),
-                                    scan.worstAcceptableScore())
+                                    scan.worstAcceptableScore(),
+                                    each.isApproximate())
                             : null;
             if (candidates == null) {
                 remaining.add(each);
             } else {
-                scoreCandidates(candidates, part, part.part().rows(), request.metric(), scan);
+                scoreCandidates(candidates, part, part.part().rows(), metric, scan);
             }
         }
         return remaining;
@@ -262,7 +268,10 @@ final class ExactSearch {
     }
 
     private static boolean isScoredByRow(SearchedPart part, Metric metric) {
-        return part.isSparse() || !ScanOptions.supports(metric);
+        // The kernels need norms, which a named vector with a graph does not keep.
+        boolean lacksNorms =
+                !(part.part() instanceof ViewPart) && part.part().graph(metric) != null;
+        return part.isSparse() || !ScanOptions.supports(metric) || lacksNorms;
     }
 
     private @Nullable SegmentVectors quantized(

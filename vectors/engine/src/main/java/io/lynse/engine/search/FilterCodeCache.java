@@ -4,6 +4,7 @@ import io.lynse.engine.cache.BuildMemory;
 import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.index.hnsw.FilterCodes;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.memory.MemoryUse;
 
@@ -39,11 +40,12 @@ public final class FilterCodeCache implements AutoCloseable {
     /** The key of a queued build is not charged to the budget yet. */
     private static final int QUEUED_MAX = 8;
 
-    private record Matches(FixedBitSet rows, int hash) implements SegmentIndexKey<FilterCodes> {
+    private record Matches(SegmentGraph graph, FixedBitSet rows, int hash)
+            implements SegmentIndexKey<FilterCodes> {
 
         @Override
         public @Nullable FilterCodes build(SegmentView segment, BuildMemory memory) {
-            return FilterCodes.of(segment.reader(), rows, memory::reserve);
+            return FilterCodes.of(graph, rows, memory::reserve);
         }
 
         @Override
@@ -53,7 +55,9 @@ public final class FilterCodeCache implements AutoCloseable {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Matches matches && rows.equals(matches.rows);
+            return other instanceof Matches matches
+                    && graph.equals(matches.graph)
+                    && rows.equals(matches.rows);
         }
 
         @Override
@@ -78,14 +82,15 @@ public final class FilterCodeCache implements AutoCloseable {
      * Returns the codes of the selected rows if they are ready. Otherwise counts the scan, and
      * requests the codes if the scan is frequent. Does not block.
      *
-     * @param part a part whose graph is loaded with its codes
+     * @param graph the graph of the part, with codes
      */
-    @Nullable FilterCodes find(SearchedPart part) {
+    @Nullable FilterCodes find(SearchedPart part, SegmentGraph graph) {
         FixedBitSet selected = part.selected();
-        if (selected == null || !(part.part() instanceof SegmentView segment)) return null;
+        SegmentView segment = part.part().segment();
+        if (selected == null || segment == null) return null;
         if (part.size() < Math.max(ROWS_MIN, segment.size() / SPARSE_DIVISOR)) return null;
-        int hash = hash(selected) + part.vectorsKey().hashCode();
-        var key = new Matches(selected, hash);
+        int hash = hash(selected) + graph.hashCode();
+        var key = new Matches(graph, selected, hash);
         FilterCodes ready = entries.find(segment, key);
         if (ready == null && entries.pending() < QUEUED_MAX && countScan(hash)) {
             entries.buildRequired(segment, key);

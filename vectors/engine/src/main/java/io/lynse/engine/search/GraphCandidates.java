@@ -1,14 +1,15 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.index.hnsw.GraphSearch;
-import io.lynse.engine.index.hnsw.GraphSegments;
 import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Selects candidates with the graph of a segment. */
@@ -29,6 +30,10 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
             throws IOException {
         int width = width(part, k, beam);
         if (!usesGraph(part, width)) return null;
+        SegmentGraph graph = graph(part.part());
+        if (graph != null && graph.hasLinks())
+            return GraphSearch.candidates(
+                    graph, query, width, k, part.bits(), part.size(), worstScore);
         return GraphSearch.candidates(
                 ((SegmentView) part.part()).reader(), query, width, k, part.bits(), part.size());
     }
@@ -44,8 +49,10 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
 
     @Override
     public boolean covers(SearchedPart part) {
-        return part.part() instanceof SegmentView segment
-                && GraphSearch.hasGraph(segment.reader(), index.graph().metric());
+        if (part.part() instanceof SegmentView segment)
+            return GraphSearch.hasGraph(segment.reader(), index.graph().metric());
+        SegmentGraph graph = graph(part.part());
+        return graph != null && graph.hasLinks();
     }
 
     @Override
@@ -56,7 +63,9 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
 
     @Override
     public @Nullable IntStream duplicatesOf(VectorPart part, int candidate) throws IOException {
-        return GraphSearch.duplicatesOf(((SegmentView) part).reader(), candidate);
+        return part instanceof SegmentView segment
+                ? GraphSearch.duplicatesOf(segment.reader(), candidate)
+                : Objects.requireNonNull(graph(part)).duplicatesOf(candidate);
     }
 
     @Override
@@ -64,16 +73,19 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
         return GraphSearch.duplicateTolerance(index.graph().metric(), dimension);
     }
 
+    private @Nullable SegmentGraph graph(VectorPart part) {
+        return part.graph(index.graph().metric());
+    }
+
     private boolean hasCodes(SearchedPart part) {
-        return part.part() instanceof SegmentView segment
-                && GraphSegments.codeScanner(segment.reader(), index.graph().metric()) != null;
+        SegmentGraph graph = graph(part.part());
+        return graph != null && graph.hasCodes();
     }
 
     private int width(SearchedPart part, int k, int beam) {
+        SegmentGraph graph = graph(part.part());
         double factor =
-                part.part() instanceof SegmentView segment
-                        ? GraphSearch.beamFactor(segment.reader())
-                        : 1;
+                graph == null ? GraphSearch.beamFactorMin(part.part().size()) : graph.beamFactor();
         return index.width(k, beam, factor);
     }
 

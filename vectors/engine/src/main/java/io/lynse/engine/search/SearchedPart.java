@@ -51,7 +51,7 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
     }
 
     static SearchedPart of(VectorPart part, int partIndex, @Nullable FixedBitSet selected) {
-        int live = part instanceof SegmentView segment ? segment.maxLiveRows() : part.size();
+        int live = part.maxLiveRows();
         return new SearchedPart(
                 part,
                 partIndex,
@@ -76,7 +76,7 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
 
     /** Lists the accepted rows. */
     RowBatches batches() {
-        return new RowBatches(part.size(), selected, isAllLive() ? null : bits());
+        return new RowBatches(part.size(), selected, part.isAllLive() ? null : bits());
     }
 
     /** Returns whether scoring the selected rows individually is faster than a full scan. */
@@ -101,7 +101,7 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
 
     /** Returns the accepted rows, or null if all rows are accepted. */
     public @Nullable Bits bits() {
-        if (isAllLive()) return selected;
+        if (part.isAllLive()) return selected;
         return new Bits() {
             @Override
             public boolean get(int row) {
@@ -113,9 +113,5 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
                 return part.size();
             }
         };
-    }
-
-    private boolean isAllLive() {
-        return part instanceof SegmentView segment && segment.isAllLive();
     }
 }

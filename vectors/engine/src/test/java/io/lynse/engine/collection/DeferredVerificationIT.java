@@ -6,6 +6,7 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -122,7 +123,7 @@ class DeferredVerificationIT {
                 new Lsn(1),
                 flushedLsn,
                 flushes,
-                null,
+                GraphRequest.NONE,
                 indexing,
                 /* verifyOnOpenBytes= */ 0);
     }

@@ -8,6 +8,7 @@ import io.lynse.engine.flush.FlushPhase;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
@@ -125,7 +126,7 @@ class FlushBackpressureIT {
                 Lsn.NONE,
                 Lsn.NONE,
                 flushScheduler,
-                null,
+                GraphRequest.NONE,
                 indexScheduler,
                 Long.MAX_VALUE);
     }

@@ -8,6 +8,7 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.GraphSpec;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.hnsw.IndexState;
@@ -60,7 +61,7 @@ class LegacySegmentsIT {
             try (DirectoryReader reader = files.read()) {
                 assertVectors(reader);
             }
-            files.merges().request(new GraphSpec(Metric.L2, 16, 100));
+            files.merges().request(GraphRequest.of(new GraphSpec(Metric.L2, 16, 100)));
             files.writer().maybeMerge();
             await().atMost(Duration.ofMinutes(1)).until(() -> state(files).linked() == ROWS);
             try (DirectoryReader reader = files.read()) {
@@ -90,7 +91,7 @@ class LegacySegmentsIT {
                                             Lsn.NONE,
                                             new Lsn(5),
                                             flushScheduler,
-                                            null,
+                                            GraphRequest.NONE,
                                             indexScheduler,
                                             Long.MAX_VALUE))
                     .isInstanceOf(CollectionUnavailableException.class)

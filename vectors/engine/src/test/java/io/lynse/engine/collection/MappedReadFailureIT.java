@@ -6,6 +6,7 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -85,7 +86,7 @@ class MappedReadFailureIT {
                 new Lsn(1),
                 flushedLsn,
                 flushScheduler,
-                null,
+                GraphRequest.NONE,
                 indexScheduler,
                 0);
     }

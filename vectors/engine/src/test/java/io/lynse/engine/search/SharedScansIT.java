@@ -12,6 +12,7 @@ import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.Distances;
 import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.GraphRequest;
 import io.lynse.engine.index.hnsw.GraphSpec;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
@@ -99,7 +100,7 @@ class SharedScansIT {
                         Lsn.NONE,
                         Lsn.NONE,
                         flushes,
-                        null,
+                        GraphRequest.NONE,
                         indexing,
                         Long.MAX_VALUE);
         add(SEGMENT_ROWS);

@@ -77,7 +77,7 @@ final class BeamSearch {
     }
 
     /** Descends greedily from the entry node, and returns the node at which to enter a level. */
-    int descend(NodeScorer scorer, int toLevel) throws IOException {
+    int descend(DistanceScorer scorer, int toLevel) throws IOException {
         reset();
         int entry = links.entry();
         visit(entry);
@@ -96,7 +96,7 @@ final class BeamSearch {
     }
 
     /** Finds the nearest nodes on one level. */
-    void search(NodeScorer scorer, int level, int start, int beam) throws IOException {
+    void search(DistanceScorer scorer, int level, int start, int beam) throws IOException {
         traverse(scorer, level, start, beam, null, Links.NONE);
     }
 
@@ -105,7 +105,7 @@ final class BeamSearch {
      *
      * @return false if the search gave up
      */
-    boolean searchAll(NodeScorer scorer, int beam, @Nullable FilteredTraversal filter)
+    boolean searchAll(DistanceScorer scorer, int beam, @Nullable FilteredTraversal filter)
             throws IOException {
         return traverse(scorer, 0, descend(scorer, 0), beam, filter, Links.NONE);
     }
@@ -114,12 +114,12 @@ final class BeamSearch {
      * Returns whether a search visits the target. If it does not, the results are the nearest nodes
      * that the search expanded.
      */
-    boolean finds(NodeScorer scorer, int target, int beam) throws IOException {
+    boolean finds(DistanceScorer scorer, int target, int beam) throws IOException {
         return !traverse(scorer, 0, descend(scorer, 0), beam, null, target);
     }
 
     /** Lets an accepted node compete with the results of the last search, if that missed it. */
-    void include(NodeScorer scorer, int node) throws IOException {
+    void include(DistanceScorer scorer, int node) throws IOException {
         if (visit(node)) best.add(key(scorer.distance(node), node));
     }
 
@@ -134,7 +134,7 @@ final class BeamSearch {
 
     /** Returns false if the traversal stopped early: it gave up, or reached the target. */
     private boolean traverse(
-            NodeScorer scorer,
+            DistanceScorer scorer,
             int level,
             int start,
             int beam,

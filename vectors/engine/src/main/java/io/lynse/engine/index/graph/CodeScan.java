@@ -35,6 +35,9 @@ public final class CodeScan {
     /** The effect of float32 rounding on a cosine distance. */
     private static final double COSINE_ROUNDING = 1e-6;
 
+    /** An approximate scan skips a row whose signs miss the limit by this many deviations. */
+    private static final double SIGN_DEVIATIONS = 2.5;
+
     private final GraphVectors vectors;
     private final GraphCodes codes;
     private final CodeScorer scorer;
@@ -80,6 +83,22 @@ public final class CodeScan {
             int k,
             float worstScore)
             throws IOException {
+        return candidates(vectors, selected, transposed, query, k, worstScore, false);
+    }
+
+    /**
+     * @param approximate whether the {@link SignCodes} of a mapped graph may exclude rows first.
+     *     That saves most disk reads, but its bound is only probable.
+     */
+    public static int @Nullable [] candidates(
+            GraphVectors vectors,
+            RowBatches selected,
+            @Nullable TransposedCodes transposed,
+            float[] query,
+            int k,
+            float worstScore,
+            boolean approximate)
+            throws IOException {
         if (vectors.codes() == null) return null;
         float limit = vectors.metric().higherIsBetter() ? -worstScore : worstScore;
         var scan = new CodeScan(vectors, vectors.codes(), query, k, limit);
@@ -88,7 +107,7 @@ public final class CodeScan {
         if (transposed != null && scan.scorer.hasSafeOrigin()) {
             scan.boundTransposed(transposed, selected.live());
         } else {
-            scan.boundScattered(selected);
+            scan.boundScattered(selected, approximate ? SignScorer.of(vectors.codes()) : null);
         }
         int[] rows = scan.rerank(scan.lowestBounds());
         return rows.length == capacity(k) ? null : rows;
@@ -112,18 +131,33 @@ public final class CodeScan {
                         new ScanPacer(query.length));
     }
 
-    private void boundScattered(RowBatches selected) {
+    private void boundScattered(RowBatches selected, @Nullable SignScorer signs) {
+        if (signs != null) signs.fromQuery(query);
         var batch = new int[RowBatches.CAPACITY];
         var pacer = new ScanPacer(query.length);
         int pendingCount = 0;
         for (int count = selected.next(batch); count > 0; count = selected.next(batch)) {
             pacer.spend(count);
-            pendingCount = addPending(batch, count, pendingCount);
+            int kept = signs == null ? count : retainProbable(signs, batch, count);
+            codes.prefetch(batch, kept);
+            pendingCount = addPending(batch, kept, pendingCount);
             if (pendingCount < PENDING_MIN) continue;
             boundPending(pendingCount);
             pendingCount = 0;
         }
         boundPending(pendingCount);
+    }
+
+    private int retainProbable(SignScorer signs, int[] batch, int count) {
+        signs.distances(batch, count, estimates);
+        double widened = widenedLimit();
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            int row = batch[i];
+            boolean isFar = estimates[i] - SIGN_DEVIATIONS * signs.deviation(row) > widened;
+            if (!isFar || !isReliable(row, estimates[i])) batch[kept++] = row;
+        }
+        return kept;
     }
 
     /** Returns the keys of the rows with the lowest bounds, in ascending order. */

@@ -4,6 +4,7 @@ import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.IORunnable;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -24,9 +25,6 @@ import java.util.List;
  */
 public final class GraphCodes implements AutoCloseable {
 
-    /** Identifies stored codes. Raise it when their bytes or {@link BeamCalibration} change. */
-    static final int LAYOUT = 2;
-
     static final int CACHE_LINE_BYTES = 64;
 
     /** High digits rank squared distances that exceed this multiple of their squared error. */
@@ -37,7 +35,7 @@ public final class GraphCodes implements AutoCloseable {
     /** The number of consecutive rows that one thread quantizes. */
     private static final int STEP_ROWS = 2_048;
 
-    // The floats of a row. The last is padding, which keeps them within one cache line.
+    // The floats of a row. They lie within one cache line.
     private static final int STEP = 0;
     private static final int RADIUS = 1;
     private static final int ERROR = 2;
@@ -45,28 +43,43 @@ public final class GraphCodes implements AutoCloseable {
     private static final int ALONG_CENTER = 4;
     private static final int COARSE_STEP = 5;
     private static final int COARSE_PROJECTION_MAX = 6;
+    private static final int SIGN_STEP = 7;
     private static final int FACTS = 8;
+    static final int FACT_BYTES = FACTS * Float.BYTES;
 
-    private final Arena arena;
+    /** One read covers rows that are at most this far apart. */
+    private static final int READ_GAP_BYTES = 8 << 10;
+
+    private final @Nullable Arena arena;
     private final Metric metric;
     private final float[] center;
     private final double inverseCenterNorm;
     private final int rowBytes;
-    private final MemorySegment memory;
+    private final @Nullable SignCodes signs;
     private final MemorySegment codes;
+    private final MemorySegment storedCodes;
     private final MemorySegment facts;
 
-    /** Allocates zeroed codes, which the caller fills. Closing them closes the arena. */
-    GraphCodes(Arena arena, Metric metric, float[] center, int rows) {
+    /**
+     * @param arena closed with the codes, or null if the memory has another owner
+     */
+    GraphCodes(
+            @Nullable Arena arena,
+            Metric metric,
+            float[] center,
+            MemorySegment codes,
+            MemorySegment facts,
+            @Nullable SignCodes signs) {
         this.arena = arena;
         this.metric = metric;
         this.center = center;
         double centerSquares = dot(center, center);
         inverseCenterNorm = centerSquares == 0 ? 0 : 1 / Math.sqrt(centerSquares);
         rowBytes = rowBytes(center.length);
-        memory = HugePages.allocate(arena, bytes(rows, center.length), CACHE_LINE_BYTES);
-        codes = memory.asSlice(0, (long) rows * rowBytes);
-        facts = memory.asSlice(codes.byteSize());
+        this.codes = HugePages.plain(codes);
+        this.facts = HugePages.plain(facts);
+        storedCodes = codes;
+        this.signs = signs;
     }
 
     /** Returns whether codes can approximate a metric. */
@@ -97,13 +110,27 @@ public final class GraphCodes implements AutoCloseable {
             throws IOException {
         Arena arena = Arena.ofShared();
         try {
-            var result = new GraphCodes(arena, metric, center(vectors, metric), vectors.size());
+            int rows = vectors.size();
+            MemorySegment memory =
+                    HugePages.allocate(arena, bytes(rows, vectors.dimension()), CACHE_LINE_BYTES);
+            long codeBytes = (long) rows * rowBytes(vectors.dimension());
+            var result =
+                    new GraphCodes(
+                            arena,
+                            metric,
+                            center(vectors, metric),
+                            memory.asSlice(0, codeBytes),
+                            memory.asSlice(codeBytes),
+                            null);
             var copies = new ArrayList<>(List.of(vectors));
             while (copies.size() < threads) copies.add(vectors.copy());
             BuildThreads.runOnce(
                     copies,
                     Math.ceilDiv(vectors.size(), STEP_ROWS),
-                    (values, step) -> result.encodeStep(values, step * STEP_ROWS, checkAborted),
+                    (values, step) -> {
+                        int from = step * STEP_ROWS;
+                        result.encodeRows(values, from, from, Math.min(STEP_ROWS, rows - from));
+                    },
                     checkAborted);
             return result;
         } catch (IOException | RuntimeException | Error failure) {
@@ -114,7 +141,7 @@ public final class GraphCodes implements AutoCloseable {
 
     @Override
     public void close() {
-        arena.close();
+        if (arena != null) arena.close();
     }
 
     Metric metric() {
@@ -125,9 +152,37 @@ public final class GraphCodes implements AutoCloseable {
         return center;
     }
 
-    /** Returns the codes and the floats of all rows. */
-    MemorySegment memory() {
-        return memory;
+    /** Returns the signs if searches should read them first, because the codes may be on disk. */
+    @Nullable SignCodes signs() {
+        return signs;
+    }
+
+    /** Like {@link #step}, for the {@link #signs}. */
+    double signStep(int row) {
+        return fact(row, SIGN_STEP);
+    }
+
+    /** Starts to read the codes of some rows in parallel, unless they seem to be in memory. */
+    void prefetch(int[] rows, int count) {
+        if (!storedCodes.isMapped() || !HugePages.HAS_LIBC || count == 0) return;
+        if (isCached(rows[count / 2]) && isCached(rows[count - 1])) return;
+        int gapMax = 1 + READ_GAP_BYTES / rowBytes;
+        for (int i = 0; i < count; i++) {
+            long first = rows[i];
+            while (i + 1 < count && rows[i + 1] > rows[i] && rows[i + 1] - rows[i] <= gapMax) i++;
+            Libc.advise(
+                    codes.address() + first * rowBytes,
+                    (rows[i] - first + 1) * rowBytes,
+                    Libc.MADV_WILLNEED);
+        }
+    }
+
+    private boolean isCached(int row) {
+        return storedCodes.asSlice((long) row * rowBytes, rowBytes).isLoaded();
+    }
+
+    MemorySegment facts() {
+        return facts;
     }
 
     MemorySegment codes() {
@@ -253,15 +308,17 @@ public final class GraphCodes implements AutoCloseable {
         facts.setAtIndex(ValueLayout.JAVA_FLOAT, (long) row * FACTS + index, (float) value);
     }
 
-    private void encodeStep(FloatVectorValues vectors, int from, IORunnable checkAborted)
+    /** Quantizes consecutive vectors into zeroed memory. */
+    void encodeRows(FloatVectorValues vectors, int firstVector, int firstRow, int count)
             throws IOException {
         var centered = new double[rowBytes];
         var rounded = new short[rowBytes];
         var planes = new short[rowBytes / Short.BYTES];
-        int to = from + Math.min(STEP_ROWS, vectors.size() - from);
-        for (int row = from; row < to; row++) {
-            checkAborted.run();
-            encode(row, vectors.vectorValue(row), centered, rounded, planes);
+        var rotated = new float[rowBytes];
+        for (int i = 0; i < count; i++) {
+            int row = firstRow + i;
+            encode(row, vectors.vectorValue(firstVector + i), centered, rounded, planes);
+            if (signs != null) setFact(row, SIGN_STEP, signs.encode(row, centered, rotated));
         }
     }
 
@@ -301,7 +358,7 @@ public final class GraphCodes implements AutoCloseable {
                 radius * (1 - COARSE_RESOLUTION * relativeErrorSquared / 2));
     }
 
-    private static float[] center(FloatVectorValues vectors, Metric metric) throws IOException {
+    static float[] center(FloatVectorValues vectors, Metric metric) throws IOException {
         int samples = Math.min(CENTER_SAMPLES, vectors.size());
         var columns = new float[vectors.dimension()][samples];
         for (int sample = 0; sample < samples; sample++) {
@@ -322,7 +379,7 @@ public final class GraphCodes implements AutoCloseable {
         return (float) Math.min(1 / Math.sqrt(dot(vector, vector)), Float.MAX_VALUE);
     }
 
-    private static int rowBytes(int dimension) {
+    static int rowBytes(int dimension) {
         return Math.ceilDiv(dimension, CodeKernel.PADDING) * CodeKernel.PADDING;
     }
 }

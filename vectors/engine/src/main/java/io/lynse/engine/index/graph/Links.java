@@ -7,13 +7,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * The neighbor lists of an HNSW graph in flat arrays. Nodes are row numbers, and a row need not be
  * a node. A list is its length followed by its fixed capacity: 2m on level 0, and m above.
  *
- * <p>Level 0 is on the heap during a build. A loaded graph has it off-heap, because the graphs of a
- * node can be much larger than its heap.
+ * <p>A build has the lists on the heap. The graph of a {@link GraphImage} is read-only, and takes
+ * no heap.
  *
  * <p>Any number of threads may read. Threads may change the lists of different nodes at the same
  * time, if no thread reads those lists.
@@ -31,7 +32,12 @@ public final class Links {
     private static final int ARRAY_HEADER_BYTES = 24;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
+    /** A row's entry in the encoded upper levels has its number of levels in this many bits. */
+    private static final int LEVEL_BITS = 6;
+
+    private final int rows;
     private final int m;
+    private final @Nullable MemorySegment storedUpperLevels;
     private final int[][] pages;
     private final @Nullable MemorySegment offHeapLevel;
     private final int[][] upperLists;
@@ -49,7 +55,9 @@ public final class Links {
      * @param arena holds level 0, or null to use the heap
      */
     public Links(int rows, int m, @Nullable Arena arena) {
+        this.rows = rows;
         this.m = m;
+        storedUpperLevels = null;
         offHeapLevel =
                 arena == null
                         ? null
@@ -61,6 +69,18 @@ public final class Links {
         Arrays.fill(upperLists, NO_LISTS);
         topLevels = new byte[rows];
         Arrays.fill(topLevels, (byte) NONE);
+    }
+
+    /** Wraps the results of {@link #encodeLevelZero} and {@link #encodeUpperLevels}. */
+    Links(int rows, int m, int entry, MemorySegment levelZero, MemorySegment upperLevels) {
+        this.rows = rows;
+        this.m = m;
+        this.entry = entry;
+        offHeapLevel = HugePages.plain(levelZero);
+        storedUpperLevels = HugePages.plain(upperLevels);
+        pages = new int[0][];
+        upperLists = new int[0][];
+        topLevels = new byte[0];
     }
 
     /** Returns the expected heap size of a graph, with eight-byte references. */
@@ -77,7 +97,7 @@ public final class Links {
     }
 
     public int rows() {
-        return topLevels.length;
+        return rows;
     }
 
     public int m() {
@@ -91,11 +111,13 @@ public final class Links {
 
     /** Returns the highest level of a node, or {@link #NONE} if the row is not a node. */
     public int topLevel(int row) {
-        return topLevels[row];
+        return storedUpperLevels == null
+                ? topLevels[row]
+                : (storedUpperLevels.getAtIndex(INT, row) & ((1 << LEVEL_BITS) - 1)) - 1;
     }
 
     public boolean contains(int row) {
-        return topLevels[row] != NONE;
+        return topLevel(row) != NONE;
     }
 
     /**
@@ -124,11 +146,11 @@ public final class Links {
 
     /** Copies a neighbor list to the start of the target, and returns its length. */
     int copyNeighbors(int level, int node, int[] target) {
-        if (level == 0 && offHeapLevel != null) {
-            long start = levelZeroBytes(node, m);
-            int count = offHeapLevel.get(INT, start);
-            MemorySegment.copy(offHeapLevel, INT, start + Integer.BYTES, target, 0, count);
-            return count;
+        if (level == 0 && offHeapLevel != null)
+            return copyList(offHeapLevel, levelZeroBytes(node, m), target);
+        if (storedUpperLevels != null) {
+            long list = (storedUpperLevels.getAtIndex(INT, node) >> LEVEL_BITS) + level - 1L;
+            return copyList(storedUpperLevels, (rows + list * (m + 1)) * Integer.BYTES, target);
         }
         int[] array = array(level, node);
         int offset = offset(level, node);
@@ -190,6 +212,42 @@ public final class Links {
         array[offset + count + 1] = neighbor;
         array[offset] = count + 1;
         return true;
+    }
+
+    /** Returns the number of lists above level 0. */
+    public int upperListCount() {
+        return IntStream.range(0, rows).map(row -> Math.max(0, topLevel(row))).sum();
+    }
+
+    /** Returns the lists of consecutive rows, as {@link #setLevelZero} takes them. */
+    int[] encodeLevelZero(int firstRow, int count) {
+        var list = new int[capacity(0)];
+        var lists = new int[count * (1 + list.length)];
+        for (int i = 0; i < count; i++) {
+            int start = i * (1 + list.length);
+            lists[start] = copyNeighbors(0, firstRow + i, list);
+            System.arraycopy(list, 0, lists, start + 1, lists[start]);
+        }
+        return lists;
+    }
+
+    /** Returns each row's first upper list and number of levels, followed by those lists. */
+    int[] encodeUpperLevels() {
+        var encoded = new int[Math.toIntExact(rows + upperListCount() * (m + 1L))];
+        int list = 0;
+        for (int row = 0; row < rows; row++) {
+            encoded[row] = Math.multiplyExact(list, 1 << LEVEL_BITS) | (topLevels[row] + 1);
+            System.arraycopy(
+                    upperLists[row], 0, encoded, rows + list * (m + 1), upperLists[row].length);
+            list += Math.max(0, topLevels[row]);
+        }
+        return encoded;
+    }
+
+    private static int copyList(MemorySegment lists, long start, int[] target) {
+        int count = lists.get(INT, start);
+        MemorySegment.copy(lists, INT, start + Integer.BYTES, target, 0, count);
+        return count;
     }
 
     /** Returns the array that holds a list on the heap, which starts at {@link #offset}. */

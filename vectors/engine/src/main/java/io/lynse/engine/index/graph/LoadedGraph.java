@@ -16,8 +16,8 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * A graph in memory that is ready for searches. Searches reuse their buffers and allocate only
- * their result. Thread-safe. The codes and vectors must stay open during use.
+ * A graph, mapped or in memory, that is ready for searches. Searches reuse their buffers and
+ * allocate only their result. Thread-safe. The codes and vectors must stay open during use.
  */
 public final class LoadedGraph {
 
@@ -64,6 +64,15 @@ public final class LoadedGraph {
         this.beamFactor = beamFactor;
     }
 
+    /** Returns the least {@link #beamFactor} of a graph of this size. */
+    public static double beamFactorMin(int rows) {
+        return BeamCalibration.sizeFactor(rows);
+    }
+
+    public Links links() {
+        return links;
+    }
+
     public GraphVectors vectors() {
         return vectors;
     }
@@ -80,8 +89,17 @@ public final class LoadedGraph {
      * @param k the number of nodes to return
      * @param tolerance further nodes are returned if they are within this distance of the k-th
      * @param visitsMax the number of visited nodes at which the search gives up
+     * @param distanceMax farther nodes may be omitted
      */
-    public record Limits(int beam, int k, double tolerance, int visitsMax) {}
+    public record Limits(int beam, int k, double tolerance, int visitsMax, float distanceMax) {
+        public Limits(int beam, int k, double tolerance, int visitsMax) {
+            this(beam, k, tolerance, visitsMax, Float.POSITIVE_INFINITY);
+        }
+
+        double roundedDistanceMax() {
+            return distanceMax + Math.abs(distanceMax) * VectorScorer.RELATIVE_ERROR + tolerance;
+        }
+    }
 
     /**
      * Finds the nearest nodes.
@@ -105,7 +123,7 @@ public final class LoadedGraph {
         if (links.entry() == Links.NONE) return null;
         RerankedSearch search = idle.poll();
         if (search == null) search = new RerankedSearch(links, vectors);
-        boolean found = search.search(query, limits.beam, limits.k, accepted, limits.visitsMax);
+        boolean found = search.search(query, limits, accepted);
         int[] rows = found ? competitive(search, limits, unlinked) : null;
         idle.offer(search);
         return rows;
@@ -138,7 +156,7 @@ public final class LoadedGraph {
         }
     }
 
-    static int[] competitive(RerankedSearch search, Limits limits, int[] unlinked)
+    private static int[] competitive(RerankedSearch search, Limits limits, int[] unlinked)
             throws IOException {
         double bound = Double.POSITIVE_INFINITY;
         if (search.resultCount() >= limits.k) {

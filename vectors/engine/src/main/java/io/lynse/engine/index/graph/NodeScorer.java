@@ -13,7 +13,7 @@ import java.io.IOException;
  * others. The link distance grows with the angle and with the ratio of the lengths, so every node
  * has its own neighborhood. For vectors of equal length, it ranks like the inner product.
  */
-sealed interface NodeScorer permits CodeScorer, VectorScorer {
+sealed interface NodeScorer extends DistanceScorer permits CodeScorer, VectorScorer {
 
     /** Sets whether distances may be {@link CodeScorer coarse}. Initially they may not. */
     default void setCoarse(boolean coarse) {}
@@ -27,8 +27,6 @@ sealed interface NodeScorer permits CodeScorer, VectorScorer {
     /** Sets the origin to a node. */
     void fromNode(int node) throws IOException;
 
-    float distance(int node) throws IOException;
-
     /**
      * Returns a lower bound, up to rounding, for the distance of a node's full vector. The origin
      * must be a query.
@@ -36,9 +34,6 @@ sealed interface NodeScorer permits CodeScorer, VectorScorer {
      * @param distance the distance from this scorer, which must not be coarse
      */
     float lowerBound(int node, float distance);
-
-    /** Computes the distances of the first {@code count} nodes. */
-    void distances(int[] nodes, int count, float[] distances) throws IOException;
 
     /** Returns whether distances of this size from the origin node are accurate enough to rank. */
     boolean resolves(float distance);

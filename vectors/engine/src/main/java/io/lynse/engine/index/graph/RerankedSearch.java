@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * Traverses a graph on codes and re-ranks the best nodes with the full vectors. It keeps the
@@ -37,6 +38,7 @@ final class RerankedSearch {
     private static final float COARSE_SPREAD_MIN = 4;
 
     private final BeamSearch traversal;
+    private final @Nullable SignSearch signs;
     private final boolean hasCodes;
     private final NodeScorer codes;
     private final VectorScorer vectors;
@@ -65,6 +67,12 @@ final class RerankedSearch {
     RerankedSearch(BeamSearch traversal, GraphVectors rows) throws IOException {
         this.traversal = traversal;
         hasCodes = rows.codes() != null;
+        SignScorer signScorer = SignScorer.of(rows.codes());
+        signs =
+                signScorer == null
+                        ? null
+                        : new SignSearch(
+                                traversal, Objects.requireNonNull(rows.codes()), signScorer);
         codes = rows.newFastScorer();
         vectors = rows.newPreciseScorer();
     }
@@ -92,7 +100,7 @@ final class RerankedSearch {
         if (!traverse(codes, beam, filter)) return false;
         codes.setCoarse(false);
         if (coarse && !refineBeam(k) && !traverse(codes, beam, filter)) return false;
-        float meanError = rerank(k);
+        float meanError = rerank(k, traversal.resultCount());
         int found = traversal.resultCount();
         if (found < RERANKED_MIN) return true;
         // The beam can hold a few nodes of a tight cluster, and otherwise nodes of a distant one.
@@ -106,6 +114,19 @@ final class RerankedSearch {
         results = ArrayUtil.grow(results, resultCount);
         System.arraycopy(beamKeys, 0, results, 0, resultCount);
         return resultCount > 1 && spread(0) > 0;
+    }
+
+    /** Like the other overload, but a mapped graph is first searched with {@link SignSearch}. */
+    boolean search(float[] query, LoadedGraph.Limits limits, @Nullable Bits accepted)
+            throws IOException {
+        long[] keys = signs == null ? null : signs.search(query, limits, accepted);
+        if (signs != null && signs.gaveUp()) return false;
+        if (keys == null)
+            return search(query, limits.beam(), limits.k(), accepted, limits.visitsMax());
+        beamKeys = keys;
+        vectors.fromQuery(query);
+        rerank(limits.k(), keys.length);
+        return true;
     }
 
     int resultCount() {
@@ -153,14 +174,14 @@ final class RerankedSearch {
     }
 
     /** Returns the mean error of the re-ranked nodes. */
-    private float rerank(int k) throws IOException {
-        results = ArrayUtil.grow(results, traversal.resultCount());
-        vectors.prefetch(beamKeys, Math.min(traversal.resultCount(), Math.max(k, RERANKED_MIN)));
+    private float rerank(int k, int found) throws IOException {
+        results = ArrayUtil.grow(results, found);
+        vectors.prefetch(beamKeys, Math.min(found, Math.max(k, RERANKED_MIN)));
         best.clear();
         float errorMax = 0;
         float errorSum = 0;
         int rank = 0;
-        for (; rank < traversal.resultCount(); rank++) {
+        for (; rank < found; rank++) {
             float estimate = BeamSearch.distance(beamKeys[rank]);
             if (rank >= Math.max(k, RERANKED_MIN)
                     && estimate - ERROR_MARGIN * errorMax > BeamSearch.distance(~best.top())) {

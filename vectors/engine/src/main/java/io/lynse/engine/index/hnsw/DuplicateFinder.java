@@ -25,7 +25,7 @@ final class DuplicateFinder {
      */
     private static final double DIRECTION_STEP = 0x1p-14;
 
-    private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
+    static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final FloatVectorValues vectors;
     private final Metric metric;

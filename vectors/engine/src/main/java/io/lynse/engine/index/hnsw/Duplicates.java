@@ -92,6 +92,18 @@ final class Duplicates {
                 pairs.build().sorted().toArray());
     }
 
+    static Duplicates none(int rows) {
+        return new Duplicates(new FixedBitSet(rows), new int[0], new long[0]);
+    }
+
+    /** The inverse of {@link #from}. */
+    int[] representatives() {
+        int[] all = IntStream.range(0, unlinked.length()).toArray();
+        for (int row : unlinkedRepresentatives) all[row] = DuplicateFinder.ZERO;
+        for (long pair : pairs) all[(int) pair] = (int) (pair >> Integer.SIZE);
+        return all;
+    }
+
     long heapBytes() {
         return unlinked.ramBytesUsed() + (long) Long.BYTES * pairs.length;
     }

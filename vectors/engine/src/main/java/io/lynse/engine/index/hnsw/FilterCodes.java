@@ -1,10 +1,8 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.GraphCodes;
-import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.index.graph.TransposedCodes;
 
-import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +17,19 @@ public record FilterCodes(TransposedCodes transposed) implements Accountable {
     private static final AtomicBoolean WARM_UP_STARTED = new AtomicBoolean();
 
     /**
-     * Returns null unless the segment's graph is loaded with its codes.
+     * Returns null if the graph is closed or has no codes.
      *
      * @param reserve receives the bytes of each allocation, and throws to cancel the work
      */
     public static @Nullable FilterCodes of(
-            LeafReader segment, FixedBitSet rows, LongConsumer reserve) {
-        GraphReader graph = GraphReader.of(segment);
-        LoadedGraph loaded = graph == null ? null : graph.loaded();
-        GraphCodes codes = loaded == null ? null : loaded.vectors().codes();
-        if (codes == null) return null;
-        var transposed = new TransposedCodes(codes, rows, reserve);
-        if (!WARM_UP_STARTED.getAndSet(true)) transposed.warmUp(() -> reserve.accept(0));
-        return new FilterCodes(transposed);
+            SegmentGraph graph, FixedBitSet rows, LongConsumer reserve) {
+        try (GraphHandle handle = graph.acquire()) {
+            GraphCodes codes = handle == null ? null : handle.graph().vectors().codes();
+            if (codes == null) return null;
+            var transposed = new TransposedCodes(codes, rows, reserve);
+            if (!WARM_UP_STARTED.getAndSet(true)) transposed.warmUp(() -> reserve.accept(0));
+            return new FilterCodes(transposed);
+        }
     }
 
     @Override

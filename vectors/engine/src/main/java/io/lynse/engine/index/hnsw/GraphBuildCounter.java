@@ -1,6 +1,8 @@
 package io.lynse.engine.index.hnsw;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Counts the graph builds of a collection or a node since it was opened. Thread-safe. */
 public final class GraphBuildCounter {
@@ -11,12 +13,19 @@ public final class GraphBuildCounter {
      * @param started the builds that have started running
      * @param completed the builds that have completed
      * @param failed the builds that have failed, excluding cancelled ones
-     * @param rows the number of rows in the running build, or 0 if none is running
+     * @param rows the number of rows in the running builds, or 0 if none is running
      * @param linked the number of those rows that are already linked
      * @param spent the total duration of all finished builds, whatever their outcome
+     * @param insertions the nodes for which the completed builds have searched neighbors
      */
     public record Counts(
-            long started, long completed, long failed, int rows, int linked, Duration spent) {
+            long started,
+            long completed,
+            long failed,
+            int rows,
+            int linked,
+            Duration spent,
+            long insertions) {
 
         /**
          * Returns the completed fraction of the running build, from 0 to 1, or 0 if none is
@@ -30,6 +39,11 @@ public final class GraphBuildCounter {
     /** The progress of one build. Written by the build thread and readable by any thread. */
     static final class Progress {
         private volatile int linked;
+        private volatile int insertions;
+
+        void setInsertions(int nodes) {
+            insertions = nodes;
+        }
 
         void advanceTo(int linkedRows) {
             linked = linkedRows;
@@ -40,29 +54,33 @@ public final class GraphBuildCounter {
     private long completed;
     private long failed;
     private long nanos;
-    private int rows;
-    private Progress running = new Progress();
+    private long insertions;
+    private final Map<Progress, Integer> rowsByBuild = new HashMap<>();
 
     public synchronized Counts counts() {
+        int rows = rowsByBuild.values().stream().mapToInt(Integer::intValue).sum();
+        int linked = rowsByBuild.keySet().stream().mapToInt(build -> build.linked).sum();
         return new Counts(
                 started,
                 completed,
                 failed,
                 rows,
-                rows == 0 ? 0 : Math.min(running.linked, rows),
-                Duration.ofNanos(nanos));
+                Math.min(linked, rows),
+                Duration.ofNanos(nanos),
+                insertions);
     }
 
     synchronized void begin(int rows, Progress progress) {
         started++;
-        this.rows = rows;
-        running = progress;
+        rowsByBuild.put(progress, rows);
     }
 
-    synchronized void end(boolean done, long nanos) {
-        rows = 0;
-        if (done) completed++;
+    synchronized void end(Progress progress, boolean done, long nanos) {
+        rowsByBuild.remove(progress);
         this.nanos += nanos;
+        if (!done) return;
+        completed++;
+        insertions += progress.insertions;
     }
 
     synchronized void failed() {

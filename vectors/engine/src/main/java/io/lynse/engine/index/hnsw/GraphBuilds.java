@@ -8,24 +8,55 @@ import io.lynse.memory.MemoryUse;
 
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.util.IORunnable;
-import org.apache.lucene.util.IOSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Admission control and statistics for the graph builds of a node. Graphs are built on the heap, so
- * only one build runs at a time, and a build that could never fit is rejected. A build waits while
- * running requests hold the memory that it needs. Thread-safe.
+ * Admission control, threads and statistics for the graph builds of a node. Graphs are built on the
+ * heap, so one large build runs at a time, and a build that could never fit is rejected. One small
+ * build may run beside it. A build waits while running requests hold the memory that it needs.
+ * Thread-safe.
  */
 public final class GraphBuilds {
 
+    /** A build of up to this many rows takes seconds and little memory. */
+    static final int SMALL_ROWS_MAX = 16_384;
+
+    private static final Logger log = LoggerFactory.getLogger(GraphBuilds.class);
     private static final long CANCEL_CHECK_MILLIS = 50;
+
+    /** A load alternates between the disk and the CPU, so it does not occupy a whole core. */
+    private static final int LOAD_THREADS =
+            Math.min(4, Runtime.getRuntime().availableProcessors() + 1);
+
+    /** A smaller graph is built in less time than its warm-up would take. */
+    private static final int WARM_UP_ROWS_MIN = 20_000;
+
+    /** Aborts a build that could never fit in the heap. */
+    static final class TooLargeException extends MergePolicy.MergeAbortedException {
+        private static final long serialVersionUID = 1;
+
+        TooLargeException(int rows) {
+            super(
+                    "a graph of "
+                            + rows
+                            + " rows would not fit in the heap; start the node with a larger heap"
+                            + " (-Xmx)");
+        }
+    }
 
     private final MemoryAccount heap;
     private final GraphMemory memory;
-    private final Semaphore buildPermit = new Semaphore(1, true);
+    private final Semaphore largePermit = new Semaphore(1, true);
+    private final Semaphore smallPermit = new Semaphore(1, true);
+    private final GraphTasks loads = new GraphTasks("lynse-graph-load-", LOAD_THREADS);
+    private final GraphTasks backgroundBuilds = new GraphTasks("lynse-graph-rebuild-", 1);
+    private final AtomicBoolean isWarm = new AtomicBoolean();
 
     private final GraphBuildCounter nodeCounter = new GraphBuildCounter();
 
@@ -77,7 +108,16 @@ public final class GraphBuilds {
 
     /** Returns whether any graph is being loaded in the background. */
     public boolean isLoadingGraphs() {
-        return memory.isLoading();
+        return loads.isBusy();
+    }
+
+    GraphTasks loads() {
+        return loads;
+    }
+
+    /** Returns the thread for builds that are not a part of a merge. */
+    GraphTasks backgroundBuilds() {
+        return backgroundBuilds;
     }
 
     GraphMemory memory() {
@@ -95,7 +135,7 @@ public final class GraphBuilds {
     }
 
     /**
-     * Waits until no other build is running, then runs this one.
+     * Waits until no other build of its size is running, then runs this one.
      *
      * @param collectionCounter the collection's counter, which is updated in addition to the node's
      * @param checkAborted throws if the build has been cancelled
@@ -113,10 +153,10 @@ public final class GraphBuilds {
         long heapBytes = GraphHeapEstimate.bytes(rows, spec.m());
         if (heapBytes > heapMax()) {
             heap.countRefusal();
-            throw new MergePolicy.MergeAbortedException(
-                    "a graph of " + rows + " rows would not fit in the heap");
+            throw new TooLargeException(rows);
         }
-        acquirePermit(checkAborted);
+        Semaphore permit = rows <= SMALL_ROWS_MAX ? smallPermit : largePermit;
+        acquire(permit, checkAborted);
         long startNanos = System.nanoTime();
         nodeCounter.begin(rows, progress);
         collectionCounter.begin(rows, progress);
@@ -126,19 +166,35 @@ public final class GraphBuilds {
             done = true;
         } finally {
             long nanos = System.nanoTime() - startNanos;
-            collectionCounter.end(done, nanos);
-            nodeCounter.end(done, nanos);
-            buildPermit.release();
+            collectionCounter.end(progress, done, nanos);
+            nodeCounter.end(progress, done, nanos);
+            permit.release();
         }
     }
 
-    /** Waits until no other build is running, then builds a graph that is not stored. */
-    <T> T buildDerived(IORunnable checkAborted, IOSupplier<T> build) throws IOException {
-        acquirePermit(checkAborted);
-        try {
-            return build.get();
-        } finally {
-            buildPermit.release();
+    /** Runs the first searches of the process on a new graph, so that users get compiled code. */
+    void warmUpBuilt(SegmentGraph graph, IORunnable checkAborted) {
+        if (graph.layout().rows() >= WARM_UP_ROWS_MIN && beginWarmUp(graph))
+            warmUp(graph, false, checkAborted);
+    }
+
+    /** Like {@link #warmUpBuilt}, in the background: after a restart, searches must not wait. */
+    void warmUpLoaded(SegmentGraph graph, IORunnable checkAborted) {
+        if (graph.layout().rows() < WARM_UP_ROWS_MIN || !beginWarmUp(graph)) return;
+        if (!loads.tryExecute(() -> warmUp(graph, true, checkAborted))) isWarm.set(false);
+    }
+
+    private boolean beginWarmUp(SegmentGraph graph) {
+        return graph.hasLinks() && graph.hasCodes() && !isWarm.getAndSet(true);
+    }
+
+    private static void warmUp(SegmentGraph graph, boolean withTraversal, IORunnable checkAborted) {
+        try (GraphHandle handle = graph.acquire()) {
+            if (handle == null) return;
+            if (withTraversal) handle.graph().warmUpTraversal(checkAborted);
+            handle.graph().warmUp(checkAborted);
+        } catch (IOException | RuntimeException | InternalError stopped) {
+            log.atDebug().setCause(stopped).log("graph warm-up stopped");
         }
     }
 
@@ -148,11 +204,11 @@ public final class GraphBuilds {
         collectionCounter.failed();
     }
 
-    private void acquirePermit(IORunnable checkAborted) throws IOException {
+    private static void acquire(Semaphore permit, IORunnable checkAborted) throws IOException {
         try {
             do {
                 checkAborted.run();
-            } while (!buildPermit.tryAcquire(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS));
+            } while (!permit.tryAcquire(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new MergePolicy.MergeAbortedException(

@@ -1,21 +1,18 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.BudgetUsage;
-import io.lynse.engine.index.graph.CalibratedCodes;
 import io.lynse.engine.index.graph.GraphCodes;
+import io.lynse.engine.index.graph.GraphLayout;
 import io.lynse.engine.index.graph.GraphVectors;
-import io.lynse.engine.index.graph.Links;
-import io.lynse.engine.index.graph.LoadedGraph;
+import io.lynse.engine.index.graph.PackedValues;
 import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.row.RowDocument;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
-import org.apache.lucene.index.LeafReader;
-import org.apache.lucene.index.MergePolicy;
+import org.apache.lucene.util.IOConsumer;
 import org.apache.lucene.util.IORunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,89 +20,29 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Loads stored graphs into memory, within two budgets per process: one off-heap for the codes and
- * level 0, and one on the heap for the upper levels. The running build has a third budget for its
- * codes. A loaded graph belongs to its {@link GraphReader}, and is freed when Lucene closes the
- * segment's core. {@link GraphSearch} has a fallback for the graphs that are not loaded.
- * Thread-safe.
+ * The memory of a process's graphs. Those that {@link Residency} chooses are copied from their
+ * files into an off-heap budget. The running builds have a second budget. Thread-safe.
  */
 final class GraphMemory {
-
     private static final Logger log = LoggerFactory.getLogger(GraphMemory.class);
-
-    /** The maximum number of queued graphs. The next search requests a rejected graph again. */
-    private static final int QUEUE_MAX = 1_024;
-
-    private static final int CORES = Runtime.getRuntime().availableProcessors();
-    private static final int IDLE_SECONDS = 5;
-
-    /** A load alternates between the disk and the CPU, so it does not occupy a whole core. */
-    private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors() + 1);
-
-    /** A smaller graph is built in less time than its warm-up would take. */
-    private static final int WARM_UP_ROWS_MIN = 20_000;
 
     private final MemoryAccount offHeap;
     private final MemoryAccount heap;
     private final MemoryAccount builds;
     private final boolean allowsCodes;
-
-    private final Executor loads = newExecutor();
-
-    /** The number of loads and warm-ups that are queued or running in the background. */
-    private final AtomicInteger pendingTasks = new AtomicInteger();
-
-    private final AtomicBoolean warmUpRequested = new AtomicBoolean();
-
-    // Guarded by this.
-    private long refusals;
-
-    /** The bytes that graphs take from each budget. */
-    record Size(long offHeap, long heap) {
-        static final Size ZERO = new Size(0, 0);
-
-        Size plus(Size other) {
-            return new Size(offHeap + other.offHeap, heap + other.heap);
-        }
-    }
-
-    /** A share of the budgets, with the memory that was allocated for it. */
-    final class Lease implements AutoCloseable {
-
-        private final Size size;
-        private final Arena links = Arena.ofShared();
-        private @Nullable GraphCodes codes;
-        private @Nullable BuildMemory build;
-
-        private Lease(Size size) {
-            this.size = size;
-        }
-
-        @Nullable GraphCodes codes() {
-            return codes;
-        }
-
-        Size size() {
-            return size;
-        }
-
-        @Override
-        public void close() {
-            if (codes != null) codes.close();
-            links.close();
-            release(size);
-            if (build != null) build.close();
-        }
-    }
+    private final Set<SegmentGraph> graphs = ConcurrentHashMap.newKeySet();
+    private final Set<SegmentGraph> refused = ConcurrentHashMap.newKeySet();
+    private final AtomicLong refusals = new AtomicLong();
+    private final AtomicLong workingSetBytes = new AtomicLong();
+    private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
+    private final GraphTasks updates = new GraphTasks("lynse-graph-memory-", 1);
 
     GraphMemory(long offHeapBytesMax, long heapBytesMax, long buildBytesMax, boolean codes) {
         MemoryPool pool = MemoryPool.ofThisProcess();
@@ -115,37 +52,17 @@ final class GraphMemory {
         allowsCodes = codes && ScanKernels.best() == ScanKernels.SIMD;
     }
 
-    /** The threads end when they are idle, so the executor needs no shutdown. */
-    private static Executor newExecutor() {
-        var executor =
-                new ThreadPoolExecutor(
-                        THREADS,
-                        THREADS,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(QUEUE_MAX),
-                        Thread.ofPlatform().daemon().name("lynse-graph-load-", 0).factory());
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+    boolean usesCodes(Metric metric) {
+        return allowsCodes && GraphCodes.supports(metric);
     }
 
-    /** Returns whether any graph is being loaded or warmed up in the background. */
-    boolean isLoading() {
-        return pendingTasks.get() > 0;
-    }
-
-    /** Returns false if graphs must use the full vectors for every metric. */
-    boolean allowsCodes() {
-        return allowsCodes;
-    }
-
-    /** Returns the reserved part of both budgets for loaded graphs. */
-    synchronized long bytes() {
+    /** Returns the memory of all graphs, without the page cache. */
+    long bytes() {
         return offHeap.usedBytes() + heap.usedBytes();
     }
 
-    synchronized BudgetUsage usage() {
-        return new BudgetUsage(offHeap.usedBytes(), offHeap.bytesMax(), refusals);
+    BudgetUsage usage() {
+        return new BudgetUsage(offHeap.usedBytes(), offHeap.bytesMax(), refusals.get());
     }
 
     /** Returns the number of rows whose codes fit in the budget of a build. */
@@ -154,252 +71,158 @@ final class GraphMemory {
     }
 
     /**
-     * Quantizes the vectors for the running build. If one source segment exceeds the budget of a
-     * build, the rest comes from the budget for loaded graphs.
+     * Runs a build with a compact copy of the vectors. If one source segment exceeds the budget of
+     * a build, the rest comes from the budget for graphs. Beyond that, the build reads the files.
      *
-     * @return null if the build must use the full vectors
+     * @param isSlow whether random access to the vectors is so slow that a full copy pays off
      */
-    @Nullable Lease tryLeaseForBuild(
-            FloatVectorValues vectors, GraphSpec spec, IORunnable checkAborted) throws IOException {
-        if (!allowsCodes || !GraphCodes.supports(spec.metric())) return null;
-        long bytes = GraphCodes.bytes(vectors.size(), vectors.dimension());
-        var excess = new Size(Math.max(0, bytes - builds.bytesMax()), 0);
-        if (excess.offHeap > 0 && !reserve(excess, Size.ZERO)) {
+    void withBuildVectors(
+            FloatVectorValues vectors,
+            Metric metric,
+            boolean isSlow,
+            IORunnable checkAborted,
+            IOConsumer<GraphVectors> build)
+            throws IOException {
+        int rows = vectors.size();
+        long bytes =
+                usesCodes(metric)
+                        ? GraphCodes.bytes(rows, vectors.dimension())
+                        : isSlow ? PackedValues.bytes(rows, vectors.dimension()) : 0;
+        long excess = Math.max(0, bytes - builds.bytesMax());
+        if (excess > 0 && !tryReserve(excess)) {
             log.atWarn()
-                    .addKeyValue("rows", vectors.size())
+                    .addKeyValue("rows", rows)
                     .addKeyValue("bytes", bytes)
                     .log(
                             "building graph without codes, which is slow; raise"
                                     + " lynse.graph-build-memory");
-            return null;
-        }
-        var lease = new Lease(excess);
-        try {
-            lease.build = BuildMemory.await(builds, bytes - excess.offHeap, checkAborted);
-            lease.codes = GraphCodes.of(vectors, spec.metric(), CORES, checkAborted);
-            return lease;
-        } catch (IOException | RuntimeException | Error failure) {
-            lease.close();
-            throw failure;
-        }
-    }
-
-    /**
-     * Loads a merged segment's graph on all cores, if it fits. Blocks, and only logs failures.
-     *
-     * @param replaced the memory of the graphs that this one replaces. They serve searches until
-     *     the load ends, so the budgets can be exceeded by this much.
-     */
-    void load(LeafReader segment, Size replaced, IORunnable checkAborted) {
-        GraphReader graph = loadableGraph(segment);
-        if (graph != null && graph.tryBeginLoad(this, segment))
-            load(segment, graph, replaced, CORES, checkAborted);
-    }
-
-    /** Starts to load a segment's graph, unless it is loaded or does not fit. Does not block. */
-    void requestLoad(LeafReader segment) {
-        GraphReader graph = loadableGraph(segment);
-        if (graph == null || !graph.tryBeginLoad(this, segment)) return;
-        Size size = size(segment, graph.spec());
-        if (!fits(size)) {
-            refuse(segment, graph, size);
+            build.accept(new GraphVectors(vectors, metric, null));
             return;
         }
-        if (!tryExecute(() -> loadRetained(graph))) graph.cancelLoad();
-    }
-
-    /** Returns false if the queue is full. */
-    private boolean tryExecute(Runnable task) {
-        pendingTasks.incrementAndGet();
-        try {
-            loads.execute(
-                    () -> {
-                        try {
-                            task.run();
-                        } finally {
-                            pendingTasks.decrementAndGet();
-                        }
-                    });
-            return true;
-        } catch (RejectedExecutionException rejected) {
-            pendingTasks.decrementAndGet();
-            return false;
-        }
-    }
-
-    /** If codes are disabled, Lucene searches the graphs that would have them. */
-    private @Nullable GraphReader loadableGraph(LeafReader segment) {
-        GraphReader graph = GraphReader.of(segment);
-        return graph == null || (!allowsCodes && GraphCodes.supports(graph.spec().metric()))
-                ? null
-                : graph;
-    }
-
-    private void loadRetained(GraphReader graph) {
-        LeafReader segment = graph.latestSegment();
-        if (!segment.tryIncRef()) {
-            graph.cancelLoad();
-            return;
-        }
-        try (AutoCloseable _ = segment::decRef) {
-            load(segment, graph, Size.ZERO, 1, () -> abortIfUnused(segment, graph.latestSegment()));
-        } catch (Exception failure) {
-            log.atWarn()
-                    .addKeyValue("segment", segment)
-                    .setCause(failure)
-                    .log("failed to release segment after loading its graph");
-        }
-    }
-
-    /** Each delete replaces the segment's reader, which must not restart a long load. */
-    private static void abortIfUnused(LeafReader retained, LeafReader latest) throws IOException {
-        if (retained.getRefCount() == 1 && (latest.equals(retained) || latest.getRefCount() == 0)) {
-            throw new MergePolicy.MergeAbortedException("the segment's reader was closed");
-        }
-    }
-
-    private void load(
-            LeafReader segment,
-            GraphReader graph,
-            Size replaced,
-            int threads,
-            IORunnable checkAborted) {
-        Size size = size(segment, graph.spec());
-        if (!reserve(size, replaced)) {
-            refuse(segment, graph, size);
-            return;
-        }
-        var lease = new Lease(size);
-        try {
-            graph.completeLoad(read(segment, graph, lease, threads, checkAborted), lease);
-            lease = null;
-        } catch (MergePolicy.MergeAbortedException aborted) {
-            graph.cancelLoad();
-        } catch (IOException | RuntimeException | InternalError | OutOfMemoryError failure) {
-            // The load stays marked as running, so it is not retried.
-            log.atWarn()
-                    .addKeyValue("rows", segment.maxDoc())
-                    .setCause(failure)
-                    .log("failed to load graph into memory; its searches will be slower");
+        int threads = Runtime.getRuntime().availableProcessors();
+        try (var _ = BuildMemory.await(builds, bytes - excess, checkAborted);
+                Arena arena = Arena.ofShared();
+                GraphCodes codes =
+                        usesCodes(metric)
+                                ? GraphCodes.of(vectors, metric, threads, checkAborted)
+                                : null) {
+            build.accept(
+                    new GraphVectors(
+                            codes == null && isSlow
+                                    ? PackedValues.copyOf(vectors, 0, rows, arena)
+                                    : vectors,
+                            metric,
+                            codes));
         } finally {
-            if (lease != null) lease.close();
+            if (excess > 0) release(excess);
         }
     }
 
-    /** Reads the links, and reads or computes the codes and the beam factor. */
-    private LoadedGraph read(
-            LeafReader segment,
-            GraphReader graph,
-            Lease lease,
-            int threads,
-            IORunnable checkAborted)
-            throws IOException {
-        Metric metric = graph.spec().metric();
-        Links links = graph.readLinks(lease.links, checkAborted);
-        FloatVectorValues vectors = graph.randomAccessVectors();
-        if (!GraphCodes.supports(metric))
-            return new LoadedGraph(
-                    links, new GraphVectors(vectors, metric, null), threads, checkAborted);
-        GraphCodeFile file = GraphCodeFile.of(segment, vectors.dimension(), metric);
-        CalibratedCodes stored = file == null ? null : file.tryRead();
-        if (stored != null) {
-            lease.codes = stored.codes();
-            var loaded =
-                    new LoadedGraph(
-                            links,
-                            new GraphVectors(vectors, metric, stored.codes()),
-                            stored.beamFactor());
-            requestWarmUp(graph, loaded);
-            return loaded;
-        }
-        GraphCodes codes =
-                GraphCodes.of(
-                        graph.getFloatVectorValues(RowDocument.VECTOR),
-                        metric,
-                        threads,
-                        checkAborted);
-        lease.codes = codes;
-        var loaded =
-                new LoadedGraph(
-                        links, new GraphVectors(vectors, metric, codes), threads, checkAborted);
-        if (file != null) file.tryWrite(new CalibratedCodes(codes, loaded.beamFactor()));
-        // The index is reported as ready only after this, so its first searches run compiled code.
-        if (links.rows() >= WARM_UP_ROWS_MIN && !warmUpRequested.getAndSet(true))
-            loaded.warmUp(checkAborted);
-        return loaded;
+    boolean hasRoomFor(long bytes) {
+        return bytes <= offHeap.capacity() - offHeap.usedBytes();
     }
 
-    /** After a restart, searches must not wait for the warm-up. */
-    private void requestWarmUp(GraphReader graph, LoadedGraph loaded) {
-        if (warmUpRequested.getAndSet(true)) return;
-        if (!tryExecute(() -> warmUp(graph, loaded))) warmUpRequested.set(false);
+    boolean tryReserve(long bytes) {
+        return offHeap.tryReserve(bytes);
     }
 
-    private static void warmUp(GraphReader graph, LoadedGraph loaded) {
-        LeafReader segment = graph.latestSegment();
-        if (!segment.tryIncRef()) return;
-        try (AutoCloseable _ = segment::decRef) {
-            IORunnable checkAborted = () -> abortIfUnused(segment, graph.latestSegment());
-            loaded.warmUpTraversal(checkAborted);
-            loaded.warmUp(checkAborted);
-        } catch (Exception | InternalError stopped) {
-            log.atDebug().setCause(stopped).log("graph warm-up stopped");
-        }
+    void release(long bytes) {
+        offHeap.release(bytes);
+        requestUpdate();
     }
 
-    private static Size size(LeafReader segment, GraphSpec spec) {
-        int rows = segment.maxDoc();
-        int dimension = segment.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
-        long codes = GraphCodes.supports(spec.metric()) ? GraphCodes.bytes(rows, dimension) : 0;
-        long levelZero = Links.levelZeroBytes(rows, spec.m());
-        return new Size(codes + levelZero, Links.heapBytes(rows, spec.m()) - levelZero);
+    /** Registers a graph. The next {@link #update} may copy it to memory. */
+    void add(SegmentGraph graph) {
+        heap.add(graph.heapBytes());
+        workingSetBytes.addAndGet(graph.layout().workingSetBytes());
+        graphs.add(graph);
     }
 
-    /** Every search of a refused graph requests it again, so only the first refusal is logged. */
-    private void refuse(LeafReader segment, GraphReader graph, Size size) {
-        String reason =
+    void remove(SegmentGraph graph) {
+        if (!graphs.remove(graph)) return;
+        heap.release(graph.heapBytes());
+        workingSetBytes.addAndGet(-graph.layout().workingSetBytes());
+        requestUpdate();
+    }
+
+    /** Returns a problem if a graph should be in memory, and not even the working sets fit. */
+    IndexState.@Nullable Problem problemOf(SegmentGraph graph) {
+        long needed = workingSetBytes.get();
+        if (needed <= offHeap.bytesMax() || !refused.contains(graph)) return null;
+        return new IndexState.Problem(
+                IndexState.Cause.MEMORY,
                 "a graph of "
-                        + segment.maxDoc()
-                        + " rows is searched on disk because it needs "
-                        + countRefusal(size);
-        if (graph.refusal() == null)
-            log.atWarn().addKeyValue("reason", reason).log("graph does not fit in memory");
-        graph.refuseLoad(reason);
+                        + graph.layout().rows()
+                        + " rows is searched on disk, because the graphs of the node need at least "
+                        + Math.ceilDiv(needed, 1 << 20)
+                        + " MiB, and the limit is "
+                        + (offHeap.bytesMax() >> 20)
+                        + " MiB; add memory, or raise lynse.graph-memory");
     }
 
-    /** Returns a description of the budget that the graph exceeds. */
-    private synchronized String countRefusal(Size size) {
-        refusals++;
-        boolean lacksHeap = size.heap > heap.capacity() - heap.usedBytes();
-        (lacksHeap ? heap : offHeap).countRefusal();
-        return lacksHeap
-                ? shortage(size.heap, heap) + "; start the node with a larger heap (-Xmx)"
-                : shortage(size.offHeap, offHeap) + "; add memory, or raise lynse.graph-memory";
+    /** Runs {@link #update} in the background. */
+    void requestUpdate() {
+        if (isUpdateQueued.getAndSet(true)) return;
+        // At most one update is queued, so the queue has room.
+        var _ =
+                updates.tryExecute(
+                        () -> {
+                            isUpdateQueued.set(false);
+                            update();
+                        });
     }
 
-    private static String shortage(long needed, MemoryAccount account) {
-        return Math.ceilDiv(needed, 1 << 20)
-                + " MiB, and other graphs use "
-                + (account.usedBytes() >> 20)
-                + " of "
-                + (account.capacity() >> 20)
-                + " MiB";
+    /** Adds and removes copies until they match {@link Residency}. */
+    synchronized void update() {
+        List<SegmentGraph> stored = graphs.stream().filter(graph -> graph.file() != null).toList();
+        Set<SegmentGraph> chosen =
+                Residency.choose(
+                        stored.stream().map(GraphMemory::describe).toList(), offHeap.bytesMax());
+        for (SegmentGraph graph : stored) {
+            if (!chosen.contains(graph)) graph.dropCopy();
+        }
+        for (SegmentGraph graph : stored) {
+            if (chosen.contains(graph) && graph.isMapped() && graphs.contains(graph)) copy(graph);
+            if (lacksMemory(graph) && refused.add(graph)) countRefusal(graph);
+        }
+        refused.removeIf(graph -> !lacksMemory(graph));
     }
 
-    private boolean fits(Size size) {
-        return size.offHeap <= offHeap.capacity() - offHeap.usedBytes()
-                && size.heap <= heap.capacity() - heap.usedBytes();
+    private boolean lacksMemory(SegmentGraph graph) {
+        return graph.isMapped() && !graph.isOnDisk() && graphs.contains(graph);
     }
 
-    private synchronized boolean reserve(Size size, Size replaced) {
-        if (!offHeap.tryReserve(size.offHeap, replaced.offHeap)) return false;
-        if (heap.tryReserve(size.heap, replaced.heap)) return true;
-        offHeap.release(size.offHeap);
-        return false;
+    private static Residency.Graph<SegmentGraph> describe(SegmentGraph graph) {
+        GraphLayout layout = graph.layout();
+        return new Residency.Graph<>(
+                graph,
+                layout.residentBytes(),
+                layout.workingSetBytes(),
+                !graph.isMapped(),
+                graph.isOnDisk());
     }
 
-    private synchronized void release(Size size) {
-        offHeap.release(size.offHeap);
-        heap.release(size.heap);
+    private void copy(SegmentGraph graph) {
+        long bytes = graph.layout().residentBytes();
+        if (!tryReserve(bytes)) return;
+        try {
+            graph.copyToMemory(() -> release(bytes));
+        } catch (RuntimeException | InternalError | OutOfMemoryError failure) {
+            graph.setOnDisk(true); // The next change of the collection's segments resets this.
+            log.atWarn()
+                    .addKeyValue("rows", graph.layout().rows())
+                    .setCause(failure)
+                    .log("failed to copy graph into memory; it stays mapped");
+        }
+    }
+
+    private void countRefusal(SegmentGraph graph) {
+        refusals.incrementAndGet();
+        offHeap.countRefusal();
+        if (refused.size() > 1) return;
+        log.atInfo()
+                .addKeyValue("rows", graph.layout().rows())
+                .addKeyValue("bytes", graph.layout().residentBytes())
+                .log("graph does not fit in memory; it stays mapped");
     }
 }

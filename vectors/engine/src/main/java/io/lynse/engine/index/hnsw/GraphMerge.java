@@ -1,23 +1,37 @@
 package io.lynse.engine.index.hnsw;
 
 import org.apache.lucene.index.SegmentCommitInfo;
+import org.apache.lucene.index.SegmentInfo;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
 
-/** A merge that builds a graph for the merged segment. */
+/** A merge that builds the graphs of the merged segment. */
 final class GraphMerge extends TrackedMerge {
 
-    private final GraphSpec spec;
+    /** Marks a segment whose main vector has no graph. Releases that do not know it ignore it. */
+    private static final String NAMED_GRAPHS_ATTRIBUTE = "lynse.hnsw.named";
+
+    private final @Nullable GraphSpec spec;
     private volatile boolean finished;
     private boolean failed;
 
-    GraphMerge(List<SegmentCommitInfo> segments, GraphSpec spec) {
+    /**
+     * @param spec the graph of the main vector, or null if only named vectors have one
+     */
+    GraphMerge(List<SegmentCommitInfo> segments, @Nullable GraphSpec spec) {
         super(segments);
         this.spec = spec;
     }
 
-    GraphSpec spec() {
+    /** Returns whether a merge of this kind has written a segment. */
+    static boolean hasWritten(SegmentInfo segment) {
+        return GraphSpec.metricOf(segment) != null
+                || segment.getAttribute(NAMED_GRAPHS_ATTRIBUTE) != null;
+    }
+
+    @Nullable GraphSpec spec() {
         return spec;
     }
 
@@ -40,7 +54,12 @@ final class GraphMerge extends TrackedMerge {
     public void setMergeInfo(SegmentCommitInfo info) {
         super.setMergeInfo(info);
         // Lucene sets the info to null when the merge ends.
-        if (info != null) spec.writeTo(info.info);
+        if (info == null) return;
+        if (spec != null) {
+            spec.writeTo(info.info);
+        } else {
+            info.info.putAttribute(NAMED_GRAPHS_ATTRIBUTE, "true");
+        }
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeTrigger;
 import org.apache.lucene.index.SegmentCommitInfo;
+import org.apache.lucene.index.SegmentInfo;
 import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.index.TieredMergePolicy;
@@ -22,12 +23,11 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -44,12 +44,15 @@ public final class GraphMerges {
     private static final Logger log = LoggerFactory.getLogger(GraphMerges.class);
 
     /**
-     * The number of merges that may be pending before flushes stall. The second thread runs flat
-     * merges during a graph build.
+     * The number of merges that may be pending before flushes stall. A large graph merge, a small
+     * one and a flat merge can run together.
      */
     private static final int MERGES_MAX = 6;
 
-    private static final int THREADS_MAX = 2;
+    private static final int THREADS_MAX = 3;
+
+    /** A larger merge takes so long that searches need graphs of the rows written meanwhile. */
+    private static final int LONG_MERGE_ROWS = 4 * GraphBuilds.SMALL_ROWS_MAX;
 
     /**
      * A merge cannot split a segment, so flat segments stay below this part of the largest graph.
@@ -68,7 +71,7 @@ public final class GraphMerges {
     /** Receives merge events. It is called on the merge thread and must not block. */
     public interface Listener {
 
-        /** Called when a merge ends, whatever its outcome. */
+        /** Called when a merge or other work on a graph ends, whatever its outcome. */
         void onMergeEnded();
 
         /**
@@ -86,15 +89,13 @@ public final class GraphMerges {
     private final LongSupplier clock;
     private final TieredMergePolicy tiered = new TieredMergePolicy();
     private final Policy policy = new Policy();
-    private volatile @Nullable GraphSpec requested;
+    private final CollectionGraphs graphs;
+    private final List<GraphMerge> proposed = new CopyOnWriteArrayList<>();
+    private volatile GraphRequest requested = GraphRequest.NONE;
     private volatile @Nullable Failure failure;
-    private volatile @Nullable GraphMerge proposed;
 
     /** Comes from the published segments, because an empty collection may have no dimension. */
     private volatile int dimension = 1;
-
-    /** The graphs of the last published reader, by segment name. */
-    private volatile Map<String, GraphReader> published = Map.of();
 
     /** The segments that the first build has yet to link. Flat merges skip them. */
     private final Set<String> firstBuild = ConcurrentHashMap.newKeySet();
@@ -115,6 +116,7 @@ public final class GraphMerges {
         this.buildCounter = buildCounter;
         this.listener = listener;
         this.clock = clock;
+        graphs = new CollectionGraphs(builds, buildCounter, listener, clock);
         tiered.setNoCFSRatio(0);
     }
 
@@ -132,49 +134,39 @@ public final class GraphMerges {
         // Lucene publishes a merged segment after the warmer, so its first search is already fast.
         config.setMergedSegmentWarmer(
                 segment -> {
-                    if (RUNNING.get() instanceof TrackedMerge merge) indexer.accept(segment, merge);
-                    builds.memory().load(segment, replacedSize(), this::checkAborted);
+                    if (!(RUNNING.get() instanceof TrackedMerge merge)) return;
+                    indexer.accept(segment, merge);
+                    graphs.prepareMerged(segment, merge.sourcesOf(segment), merge::checkAborted);
                 });
     }
 
     /** Starts to load the reader's graphs that searches will use. Does not block. */
     public void loadGraphs(DirectoryReader reader) {
-        GraphSpec spec = requested;
-        var graphs = new HashMap<String, GraphReader>();
-        for (LeafReaderContext leaf : reader.leaves()) {
-            dimension =
-                    leaf.reader()
-                            .getFieldInfos()
-                            .fieldInfo(RowDocument.VECTOR)
-                            .getVectorDimension();
-            GraphReader graph = GraphReader.of(leaf.reader());
-            if (graph == null || !(leaf.reader() instanceof SegmentReader segment)) continue;
-            graphs.put(segment.getSegmentName(), graph);
-            if (spec != null && graph.spec().metric() == spec.metric())
-                builds.memory().requestLoad(segment);
+        if (!reader.leaves().isEmpty()) {
+            LeafReader first = reader.leaves().getFirst().reader();
+            dimension = first.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
         }
-        published = graphs;
+        graphs.onPublished(reader);
     }
 
-    /** Returns whether a graph that searches use is still being loaded into memory. */
-    public boolean isLoadingGraph() {
-        return published.values().stream().anyMatch(GraphReader::isLoading);
+    public CollectionGraphs graphs() {
+        return graphs;
     }
 
-    /** Adds a problem to a state without one if a graph currently does not fit in memory. */
-    public IndexState withMemoryProblem(IndexState state) {
-        if (state.problem() != null) return state;
-        for (GraphReader graph : published.values()) {
-            String refusal = graph.refusal();
-            if (refusal == null || !graph.spec().equals(requested)) continue;
-            var problem = new IndexState.Problem(IndexState.Cause.MEMORY, refusal);
-            return new IndexState(state.phase(), state.rows(), state.linked(), problem);
-        }
-        return state;
+    /** Adds the current problem of the graphs to a state without one. */
+    public IndexState withGraphProblem(IndexState state) {
+        IndexState.Problem problem = state.problem() == null ? graphs.problem() : null;
+        return problem == null
+                ? state
+                : new IndexState(state.phase(), state.rows(), state.linked(), problem);
     }
 
     private long rowsMax() {
-        return builds.memory().buildRowsMax(dimension);
+        return builds.memory().buildRowsMax(requested.dimensionMax(dimension));
+    }
+
+    private GraphPlan plan(List<GraphPlan.Segment> segments, GraphRequest request, long rowsMax) {
+        return GraphPlan.of(segments, request.mMax(), builds.heapMax(), rowsMax);
     }
 
     private double flatSegmentMibMax() {
@@ -183,32 +175,15 @@ public final class GraphMerges {
         return Math.clamp(bytes / (1 << 20), FLAT_SEGMENT_MIB_MIN, FLAT_SEGMENT_MIB_MAX);
     }
 
-    /** Returns the memory of the loaded graphs that the running graph merge replaces. */
-    private GraphMemory.Size replacedSize() {
-        GraphMerge running = proposed;
-        if (running == null) return GraphMemory.Size.ZERO;
-        return running.segments.stream()
-                .map(source -> published.get(source.info.name))
-                .filter(Objects::nonNull)
-                .map(GraphReader::loadedSize)
-                .reduce(GraphMemory.Size.ZERO, GraphMemory.Size::plus);
-    }
-
-    private void checkAborted() throws IOException {
-        GraphMerge running = proposed;
-        if (running != null) running.checkAborted();
-    }
-
-    /**
-     * Sets the graph that later merges build, or none if null. Aborts a running build of a
-     * different graph.
-     */
-    public void request(@Nullable GraphSpec spec) {
+    /** Sets the graphs that later merges build. Aborts a running build of a different graph. */
+    public void request(GraphRequest request) {
         failure = null;
-        if (!Objects.equals(requested, spec)) firstBuild.clear();
-        requested = spec;
-        GraphMerge running = proposed;
-        if (running != null && !running.spec().equals(spec)) running.setAborted();
+        if (!Objects.equals(requested.main(), request.main())) firstBuild.clear();
+        requested = request;
+        graphs.request(request);
+        for (GraphMerge running : proposed) {
+            if (!Objects.equals(running.spec(), request.main())) running.setAborted();
+        }
     }
 
     /** Returns the build counts since the collection was opened. */
@@ -218,34 +193,38 @@ public final class GraphMerges {
 
     /** Returns the state of the requested index for the reader's segments. */
     public IndexState state(DirectoryReader reader) {
-        GraphSpec spec = requested;
-        if (spec == null) return IndexState.NONE;
-        List<GraphPlan.Segment> segments = segments(reader, spec);
+        GraphRequest request = requested;
+        if (!request.hasLinks()) return IndexState.NONE;
+        List<GraphPlan.Segment> segments = segments(reader, request);
         long rows = segments.stream().mapToLong(GraphPlan.Segment::live).sum();
         long linked = linkedRows(segments);
         Failure failed = failure;
         IndexState.Problem problem = failed == null ? null : failed.problem;
-        GraphPlan plan = GraphPlan.of(segments, spec.m(), builds.heapMax(), rowsMax());
+        GraphPlan plan = plan(segments, request, rowsMax());
         if (problem == null && plan instanceof GraphPlan.TooLarge large) problem = tooLarge(large);
-        return new IndexState(
-                advancePhase(plan, segments, linked, problem != null), rows, linked, problem);
+        IndexState.Phase phase = advancePhase(plan, segments, linked, problem != null);
+        if (graphs.isBuilding()) phase = IndexState.Phase.BUILDING;
+        for (int i = 0; i < segments.size(); i++) {
+            if (segments.get(i).graph() && !graphs.covers(reader.leaves().get(i).reader()))
+                linked -= segments.get(i).live();
+        }
+        return new IndexState(phase, rows, linked, problem);
     }
 
     /** Returns whether a graph merge is running or due, or becomes due with the next flush. */
     public boolean isBuildDue(DirectoryReader reader, int memtableRows) {
-        GraphSpec spec = requested;
-        if (spec == null) return false;
-        var segments = new ArrayList<>(segments(reader, spec));
+        GraphRequest request = requested;
+        if (!request.hasLinks()) return false;
+        var segments = new ArrayList<>(segments(reader, request));
         segments.add(new GraphPlan.Segment("memtable", memtableRows, memtableRows, false, false));
-        return GraphPlan.of(segments, spec.m(), builds.heapMax(), rowsMax())
-                instanceof GraphPlan.Merge;
+        return plan(segments, request, rowsMax()) instanceof GraphPlan.Merge;
     }
 
-    private static List<GraphPlan.Segment> segments(DirectoryReader reader, GraphSpec spec) {
+    private static List<GraphPlan.Segment> segments(DirectoryReader reader, GraphRequest request) {
         var segments = new ArrayList<GraphPlan.Segment>();
         for (LeafReaderContext leaf : reader.leaves()) {
             if (leaf.reader() instanceof SegmentReader segment) {
-                segments.add(segment(segment.getSegmentInfo(), segment.numDocs(), spec, false));
+                segments.add(segment(segment.getSegmentInfo(), segment.numDocs(), request, false));
             }
         }
         return segments;
@@ -304,13 +283,14 @@ public final class GraphMerges {
     }
 
     private static GraphPlan.Segment segment(
-            SegmentCommitInfo info, int live, GraphSpec spec, boolean merging) {
+            SegmentCommitInfo info, int live, GraphRequest request, boolean merging) {
         return new GraphPlan.Segment(
-                info.info.name,
-                info.info.maxDoc(),
-                live,
-                spec.equals(GraphSpec.of(info.info)),
-                merging);
+                info.info.name, info.info.maxDoc(), live, hasGraphs(info.info, request), merging);
+    }
+
+    private static boolean hasGraphs(SegmentInfo segment, GraphRequest request) {
+        GraphSpec main = request.main();
+        return main == null ? GraphMerge.hasWritten(segment) : main.equals(GraphSpec.of(segment));
     }
 
     private final class Policy extends FilterMergePolicy {
@@ -324,26 +304,46 @@ public final class GraphMerges {
                 MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
             if (isBackingOff()) return null;
             tiered.setMaxMergedSegmentMB(flatSegmentMibMax());
-            GraphSpec spec = requested;
-            if (spec == null) return tieredMerges(trigger, infos, context);
+            GraphRequest request = requested;
+            if (!request.hasLinks()) return tieredMerges(trigger, infos, context);
             Set<SegmentCommitInfo> merging = context.getMergingSegments();
-            GraphMerge last = proposed;
-            boolean building =
-                    last != null
-                            && !last.finished()
-                            && last.segments.stream().anyMatch(merging::contains);
-            if (building) return flatMerge(trigger, infos, context, spec);
+            proposed.removeIf(
+                    merge ->
+                            merge.finished()
+                                    || merge.segments.stream().noneMatch(merging::contains));
             var segments = new ArrayList<GraphPlan.Segment>();
             for (SegmentCommitInfo info : infos) {
                 int live = info.info.maxDoc() - context.numDeletedDocs(info);
-                segments.add(segment(info, live, spec, merging.contains(info)));
+                segments.add(segment(info, live, request, merging.contains(info)));
             }
-            return switch (GraphPlan.of(segments, spec.m(), builds.heapMax(), rowsMax())) {
-                case GraphPlan.Merge(List<String> names, _) -> graphMerge(infos, names, spec);
+            if (!proposed.isEmpty()) {
+                return planSmallMerge(segments, request) instanceof GraphPlan.Merge small
+                        ? graphMerge(infos, small.segments(), request)
+                        : flatMerge(trigger, infos, context, request);
+            }
+            return switch (plan(segments, request, rowsMax())) {
+                case GraphPlan.Merge(List<String> names, _) -> graphMerge(infos, names, request);
                 case GraphPlan.Wait() -> null;
                 case GraphPlan.UpToDate(), GraphPlan.TooLarge _ ->
-                        flatMerge(trigger, infos, context, spec);
+                        flatMerge(trigger, infos, context, request);
             };
+        }
+
+        /** Without searches, as in a bulk load, a second merge would only link its rows twice. */
+        private GraphPlan planSmallMerge(List<GraphPlan.Segment> segments, GraphRequest request) {
+            if (proposed.size() > 1 || proposed.getFirst().totalNumDocs() < LONG_MERGE_ROWS)
+                return new GraphPlan.Wait();
+            long rowsMax = Math.min(rowsMax(), GraphBuilds.SMALL_ROWS_MAX);
+            GraphPlan plan =
+                    plan(
+                            segments.stream()
+                                    .filter(each -> !each.merging() && each.live() <= rowsMax)
+                                    .toList(),
+                            request,
+                            rowsMax);
+            return plan instanceof GraphPlan.Merge && graphs.takeSearched()
+                    ? plan
+                    : new GraphPlan.Wait();
         }
 
         private @Nullable MergeSpecification tieredMerges(
@@ -354,14 +354,14 @@ public final class GraphMerges {
         }
 
         private MergeSpecification graphMerge(
-                SegmentInfos infos, List<String> names, GraphSpec spec) {
+                SegmentInfos infos, List<String> names, GraphRequest request) {
             var merge =
                     new GraphMerge(
                             infos.asList().stream()
                                     .filter(info -> names.contains(info.info.name))
                                     .toList(),
-                            spec);
-            proposed = merge;
+                            request.main());
+            proposed.add(merge);
             var specification = new MergeSpecification();
             specification.add(merge);
             return specification;
@@ -372,11 +372,14 @@ public final class GraphMerges {
          * never queue behind a build and stall flushes.
          */
         private @Nullable MergeSpecification flatMerge(
-                MergeTrigger trigger, SegmentInfos infos, MergeContext context, GraphSpec spec)
+                MergeTrigger trigger,
+                SegmentInfos infos,
+                MergeContext context,
+                GraphRequest request)
                 throws IOException {
             var rest = new SegmentInfos(infos.getIndexCreatedVersionMajor());
             for (SegmentCommitInfo info : infos) {
-                boolean flat = !spec.equals(GraphSpec.of(info.info));
+                boolean flat = !hasGraphs(info.info, request);
                 if (flat && context.getMergingSegments().contains(info) && !isBuilding(info)) {
                     return null;
                 }
@@ -390,8 +393,7 @@ public final class GraphMerges {
         }
 
         private boolean isBuilding(SegmentCommitInfo info) {
-            GraphMerge last = proposed;
-            return last != null && last.segments.contains(info);
+            return proposed.stream().anyMatch(merge -> merge.segments.contains(info));
         }
     }
 

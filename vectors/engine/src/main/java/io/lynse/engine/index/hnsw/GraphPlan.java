@@ -7,11 +7,11 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * Decides the next merge for a collection with a graph index. One large segment has the graph.
- * Newer rows form a tail of small flat segments, which searches scan. When the tail grows too
- * large, it is merged into the large segment. That rewrites all vectors, but only links the new
- * ones. If the rows exceed the memory of one build, they form several graphs. The decision is a
- * pure function.
+ * Decides the next merge for a collection with a graph index. New rows form a <em>tail</em> of
+ * small flat segments, which searches scan. The other segments have graphs, and form levels of
+ * growing size. A graph absorbs the tail and all smaller graphs once they are large enough next to
+ * it, so a row is copied a logarithmic number of times. If the rows exceed the memory of one build,
+ * the top level has several graphs. The decision is a pure function.
  */
 sealed interface GraphPlan {
 
@@ -19,12 +19,13 @@ sealed interface GraphPlan {
     int GRAPH_ROWS_MIN = 2_048;
 
     /**
-     * The tail is merged when it reaches this many rows or 1/{@link #TAIL_DIVISOR} of the graph's
-     * rows, whichever is larger.
+     * The largest graph that has room grows by at least this fraction. It is small, so that a
+     * loaded collection usually ends in one or two graphs.
      */
-    int TAIL_ROWS_MIN = 2_048;
+    double TOP_GROWTH = 0.25;
 
-    int TAIL_DIVISOR = 32;
+    /** The same for the smaller graphs. A lower value means fewer graphs, but more copies. */
+    double LEVEL_GROWTH = 0.75;
 
     /**
      * A graph segment is rewritten when more than one in this many rows is deleted. The build
@@ -88,25 +89,36 @@ sealed interface GraphPlan {
     /** Returns the segments of the next merge, or an empty list if no merge is due. */
     private static List<Segment> nextSources(List<Segment> segments, LongPredicate combinable) {
         List<Segment> tail = tail(segments);
-        long tailRows = live(tail);
-        // Prefer the largest graph, because searching one graph takes about as long as searching
-        // each of two halves.
         List<Segment> graphs = largestFirst(segments).stream().filter(Segment::graph).toList();
         for (Segment graph : graphs) {
             if (graph.rows - graph.live <= graph.rows / DELETED_DIVISOR) continue;
-            return combinable.test(graph.live + tailRows) ? concat(graph, tail) : List.of(graph);
+            // The other segments may have new versions of the deleted rows, which take their nodes.
+            Stream<Segment> smaller =
+                    graphs.stream()
+                            .filter(other -> other.live <= graph.rows && !other.equals(graph));
+            return pack(
+                    concat(List.of(graph), concat(tail, smaller.toList().reversed())), combinable);
         }
-        for (Segment graph : graphs) {
-            if (!combinable.test(graph.live + tailRows)) continue;
-            boolean due = tailRows >= Math.max(TAIL_ROWS_MIN, graph.live / TAIL_DIVISOR);
-            return due ? concat(graph, tail) : List.of();
+        double growth = TOP_GROWTH;
+        for (int level = 0; level < graphs.size(); level++) {
+            List<Segment> sources = concat(graphs.subList(level, graphs.size()), tail);
+            if (!combinable.test(live(sources))) continue;
+            int own = graphs.get(level).live;
+            if (live(sources) - own >= Math.max(GRAPH_ROWS_MIN, growth * own)) return sources;
+            growth = LEVEL_GROWTH;
         }
+        List<Segment> packed = pack(largestFirst(tail), combinable);
+        return live(packed) < GRAPH_ROWS_MIN ? List.of() : packed;
+    }
+
+    /** Returns the first segment, and each further one that still fits. */
+    private static List<Segment> pack(List<Segment> segments, LongPredicate combinable) {
         var packed = new ArrayList<Segment>();
-        for (Segment segment : largestFirst(tail)) {
+        for (Segment segment : segments) {
             if (packed.isEmpty() || combinable.test(live(packed) + segment.live))
                 packed.add(segment);
         }
-        return live(packed) < GRAPH_ROWS_MIN ? List.of() : packed;
+        return packed;
     }
 
     private static List<Segment> tail(List<Segment> segments) {
@@ -117,8 +129,8 @@ sealed interface GraphPlan {
         return segments.stream().sorted(Comparator.comparingInt(Segment::live).reversed()).toList();
     }
 
-    private static List<Segment> concat(Segment graph, List<Segment> tail) {
-        return Stream.concat(Stream.of(graph), tail.stream()).toList();
+    private static List<Segment> concat(List<Segment> first, List<Segment> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     private static boolean fits(long rows, int m, long heapMax) {

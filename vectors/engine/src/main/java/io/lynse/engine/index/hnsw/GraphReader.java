@@ -1,7 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.Links;
-import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
 
 import org.apache.lucene.codecs.KnnVectorsReader;
@@ -23,26 +22,18 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Wraps Lucene's reader of a segment with a graph, and adds the graph's parameters, its {@link
- * Duplicates} and, once {@link GraphMemory} has loaded it, the graph in memory.
+ * Wraps Lucene's reader of a segment with a graph, and adds the graph's parameters and its {@link
+ * Duplicates}.
  */
 final class GraphReader extends KnnVectorsReader {
 
     private final KnnVectorsReader in;
-    private final @Nullable KnnVectorsReader randomAccess;
+
     private final IndexInput linkFile;
     private final GraphSpec spec;
-    private final AtomicBoolean loadBegun = new AtomicBoolean();
     private volatile @Nullable Duplicates duplicates;
-    private volatile @Nullable GraphMemory memory;
-    private volatile @Nullable LeafReader latestSegment;
-    private volatile @Nullable String refusal;
-    private volatile @Nullable LoadedGraph loaded;
-    private volatile GraphMemory.@Nullable Lease lease;
 
     /** Receives a neighbor list, which it may change. */
     interface ListConsumer {
@@ -51,17 +42,12 @@ final class GraphReader extends KnnVectorsReader {
 
     /**
      * @param in a {@link HnswGraphProvider}
-     * @param randomAccess a reader of the same files without read-ahead, or null to use the first
-     *     reader for searches too
      * @param linkFile the {@code .vex} file
      */
-    GraphReader(
-            KnnVectorsReader in,
-            @Nullable KnnVectorsReader randomAccess,
-            IndexInput linkFile,
-            GraphSpec spec) {
+    GraphReader(KnnVectorsReader in, IndexInput linkFile, GraphSpec spec) {
+
         this.in = in;
-        this.randomAccess = randomAccess;
+
         this.linkFile = linkFile;
         this.spec = spec;
     }
@@ -115,12 +101,6 @@ final class GraphReader extends KnnVectorsReader {
         }
     }
 
-    /** Returns the vectors for a caller that reads few rows, in no order. */
-    FloatVectorValues randomAccessVectors() throws IOException {
-        return Objects.requireNonNullElse(randomAccess, in)
-                .getFloatVectorValues(RowDocument.VECTOR);
-    }
-
     /** Reads the whole graph, with level 0 in the arena, after verifying its file. */
     Links readLinks(Arena arena, IORunnable checkAborted) throws IOException {
         var links = new Links(graph().size(), spec.m(), arena);
@@ -128,59 +108,9 @@ final class GraphReader extends KnnVectorsReader {
         return links;
     }
 
-    /** Returns the graph in memory, or null if it is not loaded. */
-    @Nullable LoadedGraph loaded() {
-        return loaded;
-    }
-
-    /** Returns whether a load has begun or is queued, and has not succeeded. */
-    boolean isLoading() {
-        return loadBegun.get() && loaded == null;
-    }
-
-    /** Requests a load again if an earlier one was cancelled or did not fit. Does not block. */
-    void retryLoad(LeafReader segment) {
-        GraphMemory requested = memory;
-        if (requested != null && !loadBegun.get()) requested.requestLoad(segment);
-    }
-
-    /** Returns false if a load is running, has completed or has failed. */
-    boolean tryBeginLoad(GraphMemory into, LeafReader segment) {
-        latestSegment = segment;
-        memory = into;
-        return loadBegun.compareAndSet(false, true);
-    }
-
-    /** Returns the reader from the last call of {@link #tryBeginLoad}. It may be closed. */
-    LeafReader latestSegment() {
-        return Objects.requireNonNull(latestSegment);
-    }
-
-    /** Returns why the graph does not fit in memory, or null if it was not refused. */
-    @Nullable String refusal() {
-        return refusal;
-    }
-
-    /** Returns the memory of the loaded graph, which is zero before the load. */
-    GraphMemory.Size loadedSize() {
-        GraphMemory.Lease held = lease;
-        return held == null ? GraphMemory.Size.ZERO : held.size();
-    }
-
-    void refuseLoad(String reason) {
-        refusal = reason;
-        cancelLoad();
-    }
-
-    void cancelLoad() {
-        loadBegun.set(false);
-    }
-
-    /** Publishes the graph and takes over the lease. The caller must retain the segment. */
-    void completeLoad(LoadedGraph graph, GraphMemory.Lease graphLease) {
-        lease = graphLease;
-        refusal = null;
-        loaded = graph;
+    /** Spares {@link #duplicates} its read. */
+    void setDuplicates(Duplicates known) {
+        duplicates = known;
     }
 
     private synchronized Duplicates readDuplicates() throws IOException {
@@ -207,7 +137,7 @@ final class GraphReader extends KnnVectorsReader {
     @Override
     public void search(String field, float[] target, KnnCollector collector, AcceptDocs accept)
             throws IOException {
-        Objects.requireNonNullElse(randomAccess, in).search(field, target, collector, accept);
+        in.search(field, target, collector, accept);
     }
 
     @Override
@@ -218,7 +148,7 @@ final class GraphReader extends KnnVectorsReader {
 
     @Override
     public KnnVectorsReader getMergeInstance() throws IOException {
-        return new GraphReader(in.getMergeInstance(), null, linkFile.clone(), spec);
+        return new GraphReader(in.getMergeInstance(), linkFile.clone(), spec);
     }
 
     @Override
@@ -243,12 +173,7 @@ final class GraphReader extends KnnVectorsReader {
 
     @Override
     public void close() throws IOException {
-        GraphMemory.Lease held = lease;
-        lease = null;
-        loaded = null;
-        try (held;
-                randomAccess;
-                linkFile) {
+        try (linkFile) {
             in.close();
         }
     }

@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * Searches the graph of one segment: in memory if it is loaded, and otherwise with Lucene's HNSW
- * search. Rows that are not live are traversed but not returned. The results are candidates, and
+ * Searches a {@link SegmentGraph}. Until that is ready, Lucene's HNSW search serves the main
+ * vector. Rows that are not live are traversed but not returned. The results are candidates, and
  * the caller computes their exact scores. Stateless.
  */
 public final class GraphSearch {
@@ -73,78 +73,94 @@ public final class GraphSearch {
                 && metric == GraphSpec.metricOf(segment.getSegmentInfo().info);
     }
 
-    /** Returns whether the segment has a graph that is loaded into memory. */
-    public static boolean isLoaded(LeafReader reader) {
-        GraphReader graph = GraphReader.of(reader);
-        return graph != null && graph.loaded() != null;
-    }
-
-    /** Returns the factor by which the segment's data needs a wider beam than embeddings do. */
-    public static double beamFactor(LeafReader reader) {
-        GraphReader graph = GraphReader.of(reader);
-        LoadedGraph loaded = graph == null ? null : graph.loaded();
-        return loaded == null ? 1 : loaded.beamFactor();
+    /**
+     * Returns the least {@link SegmentGraph#beamFactor}, for a graph that is not calibrated yet.
+     */
+    public static double beamFactorMin(int rows) {
+        return LoadedGraph.beamFactorMin(rows);
     }
 
     /**
      * Finds the candidates for a query.
      *
-     * @param reader a segment that has a graph for the query's metric
+     * @param graph a graph with links for the query's metric
      * @param query a vector with finite components
      * @param beam the number of candidates that the search keeps
      * @param k the minimum number of rows to find, if the segment has that many
      * @param live the rows that may be returned, or null for all
      * @param liveCount the number of rows that may be returned
+     * @param worstScore rows with a worse score may be omitted
      * @return the documents in ascending order, or null if the caller should scan because that is
      *     faster or the graph found too few rows. Each document also represents its {@link
      *     #duplicatesOf duplicates}, and may itself not be live.
      */
     public static int @Nullable [] candidates(
+            SegmentGraph graph,
+            float[] query,
+            int beam,
+            int k,
+            @Nullable Bits live,
+            int liveCount,
+            float worstScore)
+            throws IOException {
+        int rows = graph.docs().size();
+        if (isScanFaster(beam, liveCount, rows)) return null;
+        Duplicates duplicates = graph.duplicates();
+        Metric metric = graph.definition().metric();
+        var limits =
+                new LoadedGraph.Limits(
+                        beam,
+                        k,
+                        duplicates.isEmpty() ? 0 : 2 * duplicateTolerance(metric, query.length),
+                        Math.min(
+                                visitLimit(beam, duplicates), visitsPerScan(beam, liveCount, rows)),
+                        metric.higherIsBetter() ? -worstScore : worstScore);
+        // The graph has no unlinked nodes, so it needs no filter if all rows are live.
+        Bits accepted =
+                live == null || duplicates.isEmpty()
+                        ? live
+                        : new LiveGroups(duplicates, live, rows);
+        int required = Float.isFinite(worstScore) ? 0 : Math.min(k, liveCount);
+        return sortedIfEnough(graph.nearest(query, limits, accepted), duplicates, live, required);
+    }
+
+    /** Like the other overload, with Lucene's search of the links in a segment's own files. */
+    public static int @Nullable [] candidates(
             LeafReader reader, float[] query, int beam, int k, @Nullable Bits live, int liveCount)
             throws IOException {
-        if (isScanFaster(beam, liveCount, reader.maxDoc())) return null;
         GraphReader graph = Objects.requireNonNull(GraphReader.of(reader));
+        // Lucene has scorers for the same metrics as the codes.
+        if (isScanFaster(beam, liveCount, reader.maxDoc())
+                || !GraphCodes.supports(graph.spec().metric())) return null;
         Duplicates duplicates = graph.duplicates();
-        int visitLimit = duplicates.isEmpty() ? Integer.MAX_VALUE : visitLimit(beam);
         Bits accepted =
                 duplicates.isEmpty() ? live : new LiveGroups(duplicates, live, reader.maxDoc());
-        int[] unlinked = duplicates.unlinkedRepresentatives();
-        LoadedGraph loaded = graph.loaded();
-        int[] documents;
-        if (loaded == null) {
-            graph.retryLoad(reader);
-            // Lucene has scorers for the same metrics as the codes.
-            if (!GraphCodes.supports(graph.spec().metric())) return null;
-            var collector = new TopKnnCollector(beam, visitLimit);
-            documents =
-                    searchStored(
-                            reader, query, collector, new LiveDocs(accepted, liveCount), unlinked);
-        } else {
-            double tolerance = 2 * duplicateTolerance(graph.spec().metric(), query.length);
-            var limits =
-                    new LoadedGraph.Limits(
-                            beam,
-                            k,
-                            duplicates.isEmpty() ? 0 : tolerance,
-                            Math.min(visitLimit, visitsPerScan(beam, liveCount, reader.maxDoc())));
-            // A loaded graph has no unlinked nodes, so it needs no filter if all rows are live.
-            documents = loaded.nearest(query, limits, live == null ? null : accepted, unlinked);
-        }
-        if (documents == null
-                || !hasLiveRows(documents, duplicates, live, Math.min(k, liveCount))) {
-            return null;
-        }
+        var collector = new TopKnnCollector(beam, visitLimit(beam, duplicates));
+        int[] found =
+                searchStored(
+                        reader,
+                        query,
+                        collector,
+                        new LiveDocs(accepted, liveCount),
+                        duplicates.unlinkedRepresentatives());
+        return sortedIfEnough(found, duplicates, live, Math.min(k, liveCount));
+    }
+
+    private static int @Nullable [] sortedIfEnough(
+            int @Nullable [] documents, Duplicates duplicates, @Nullable Bits live, int required) {
+        if (documents == null || !hasLiveRows(documents, duplicates, live, required)) return null;
         Arrays.sort(documents);
         return documents;
     }
 
-    static boolean isScanFaster(int beam, int liveCount, int rows) {
+    private static boolean isScanFaster(int beam, int liveCount, int rows) {
         return beam > BEAM_MAX
                 || liveCount <= expectedVisits(beam)
                 || liveCount < rows / LIVE_DIVISOR;
     }
 
-    static int visitLimit(int beam) {
+    private static int visitLimit(int beam, Duplicates duplicates) {
+        if (duplicates.isEmpty()) return Integer.MAX_VALUE;
         return Math.clamp(expectedVisits(beam) * VISIT_LIMIT_FACTOR, 0, Integer.MAX_VALUE);
     }
 
@@ -164,7 +180,12 @@ public final class GraphSearch {
             AcceptDocs accepted,
             int[] unlinked)
             throws IOException {
-        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, accepted);
+        RandomAccessReader large = RandomAccessReader.ofLarge(reader);
+        if (large == null) {
+            reader.searchNearestVectors(RowDocument.VECTOR, query, collector, accepted);
+        } else {
+            large.vectorsReader().search(RowDocument.VECTOR, query, collector, accepted);
+        }
         if (collector.earlyTerminated()) return null;
         ScoreDoc[] found = collector.topDocs().scoreDocs;
         // If all scores are equal, as for a zero query, the candidates are arbitrary. A scan orders
@@ -197,7 +218,7 @@ public final class GraphSearch {
         return Objects.requireNonNull(GraphReader.of(reader)).duplicates();
     }
 
-    static boolean hasLiveRows(
+    private static boolean hasLiveRows(
             int[] documents, Duplicates duplicates, @Nullable Bits live, int required) {
         if (documents.length - duplicates.unlinkedRepresentatives().length >= required) return true;
         IntStream rows =
@@ -208,7 +229,8 @@ public final class GraphSearch {
     }
 
     /** Accepts the linked rows whose group has a live row. */
-    record LiveGroups(Duplicates duplicates, @Nullable Bits live, int length) implements Bits {
+    private record LiveGroups(Duplicates duplicates, @Nullable Bits live, int length)
+            implements Bits {
 
         @Override
         public boolean get(int row) {

@@ -17,11 +17,13 @@ import org.apache.lucene.index.Sorter;
 import org.apache.lucene.util.IORunnable;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Writes the vectors and the graph of a merged segment, which has one vector field. The vectors are
- * copied immediately. The graph build then waits for any other build to finish, because only one
- * graph may be on the heap at a time. It stops if the merge is aborted.
+ * copied immediately. The graph build then waits for a permit of {@link GraphBuilds}. It stops if
+ * the merge is aborted.
  */
 final class GraphWriter extends KnnVectorsWriter {
 
@@ -75,18 +77,27 @@ final class GraphWriter extends KnnVectorsWriter {
                         state.segmentSuffix);
         try (FlatVectorsReader reader = flat.fieldsReader(read)) {
             FloatVectorValues vectors = reader.getFloatVectorValues(field.name);
-            int[] representatives =
-                    DuplicateFinder.representatives(vectors, spec.metric(), merge::checkAborted);
-            Links links =
-                    GraphBuilder.build(
-                            spec,
-                            merge,
-                            vectors,
-                            representatives,
-                            builds.memory(),
-                            progress::advanceTo);
-            new GraphFiles(links, representatives).write(state, field);
+            var builder = new GraphBuilder(spec, vectors, merge::checkAborted);
+            builder.startFromLargest(sourceGraphs(field, merge));
+            Links links = builder.link(builds.memory(), false, progress);
+            new GraphFiles(links, builder.representatives()).write(state, field);
         }
+    }
+
+    private List<GraphBuilder.Source> sourceGraphs(FieldInfo field, MergeState merge)
+            throws IOException {
+        var sources = new ArrayList<GraphBuilder.Source>();
+        for (int i = 0; i < merge.knnVectorsReaders.length; i++) {
+            GraphReader reader = GraphReader.of(merge.knnVectorsReaders[i]);
+            if (reader == null || !reader.spec().equals(spec)) continue;
+            sources.add(
+                    new GraphBuilder.Source(
+                            reader.getFloatVectorValues(field.name),
+                            reader.duplicates(),
+                            merge.docMaps[i]::get,
+                            consumer -> reader.forEachList(merge::checkAborted, consumer)));
+        }
+        return sources;
     }
 
     @Override

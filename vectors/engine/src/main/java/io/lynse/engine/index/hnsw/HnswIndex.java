@@ -42,7 +42,7 @@ public record HnswIndex(GraphSpec graph, int beam) {
      * Returns the number of candidates that a search keeps.
      *
      * @param requested the request's nprobe, or 0
-     * @param factor see {@link GraphSearch#beamFactor}
+     * @param factor see {@link SegmentGraph#beamFactor}
      */
     public int width(int k, int requested, double factor) {
         int least = beam != AUTOMATIC ? beam : (int) (factor * Math.max(LoadedGraph.BEAM, 2.0 * k));

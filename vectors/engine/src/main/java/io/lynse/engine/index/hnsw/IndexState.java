@@ -37,9 +37,9 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
     public enum Cause {
         /** Building the graph would exceed the heap limit. */
         HEAP,
-        /** A merge failed with a write error. It will be retried. */
+        /** A merge or a graph file failed with an I/O error. It will be retried. */
         DISK,
-        /** A graph exceeds the memory limit, and is searched in its files. */
+        /** The graphs exceed the memory limit even in their smallest form. */
         MEMORY;
 
         public String text() {
@@ -57,9 +57,9 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
     static final IndexState NONE = new IndexState(Phase.NONE, 0, 0, null);
 
     /** Scanning fewer rows takes about a millisecond, which does not justify another member. */
-    private static final int COLD_ROWS_MIN = 4 * GraphPlan.TAIL_ROWS_MIN;
+    private static final int COLD_ROWS_MIN = 4 * GraphPlan.GRAPH_ROWS_MIN;
 
-    private static final int COLD_DIVISOR = GraphPlan.TAIL_DIVISOR / 4;
+    private static final int COLD_DIVISOR = 8;
 
     public long unlinked() {
         return rows - linked;

@@ -3,6 +3,8 @@ package io.lynse.engine.index.hnsw;
 import io.lynse.storage.disk.Watermarks;
 
 import org.apache.lucene.index.IndexFileNames;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.util.IOUtils;
@@ -16,9 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps each {@link GraphCodeFile} and index file as long as its segment. The files belong to no
+ * Keeps each {@link GraphFile} and index file as long as its segment. The files belong to no
  * commit, so snapshots and backups omit them, and Lucene would delete them if this class did not
  * hide them. A release that does not know a suffix therefore deletes its files when it opens the
  * index.
@@ -27,27 +31,24 @@ public final class SidecarDirectory extends FilterDirectory {
 
     public static final String INDEX_SUFFIX = ".index";
 
-    static final String SUFFIX = ".codes";
+    static final String GRAPH_SUFFIX = ".graph";
     private static final String SEGMENT_INFO_SUFFIX = ".si";
 
-    /** Smaller codes are computed in under a second. */
-    private static final long FILE_BYTES_MIN = 32 << 20;
-
     private final Path path;
-    private final long fileBytesMin;
+    private final Map<IndexReader.CacheKey, SegmentSidecars> byCore = new ConcurrentHashMap<>();
     private final @Nullable Watermarks watermarks;
 
     public SidecarDirectory(FSDirectory in) {
-        this(in, FILE_BYTES_MIN, null);
+        this(in, null);
     }
 
     /**
      * @param watermarks null for the defaults of the disk
      */
-    SidecarDirectory(FSDirectory in, long fileBytesMin, @Nullable Watermarks watermarks) {
+    SidecarDirectory(FSDirectory in, @Nullable Watermarks watermarks) {
         super(in);
         path = in.getDirectory();
-        this.fileBytesMin = fileBytesMin;
+
         this.watermarks = watermarks;
     }
 
@@ -60,10 +61,14 @@ public final class SidecarDirectory extends FilterDirectory {
     public void deleteFile(String name) throws IOException {
         in.deleteFile(name);
         if (!name.endsWith(SEGMENT_INFO_SUFFIX)) return;
-        String pattern = IndexFileNames.stripExtension(name) + ".*";
+        deleteSidecars(IndexFileNames.stripExtension(name) + ".*", List.of());
+    }
+
+    private void deleteSidecars(String pattern, List<String> kept) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(path, pattern)) {
             for (Path file : files) {
-                if (isSidecar(file.toString())) IOUtils.deleteFilesIgnoringExceptions(file);
+                if (isSidecar(file.toString()) && !kept.contains(file.getFileName().toString()))
+                    IOUtils.deleteFilesIgnoringExceptions(file);
             }
         } catch (IOException | DirectoryIteratorException unlisted) {
             // A derived file must not fail the index. The next call of deleteOrphans finds it.
@@ -79,7 +84,7 @@ public final class SidecarDirectory extends FilterDirectory {
     }
 
     private static boolean isSidecar(String name) {
-        return name.endsWith(SUFFIX) || name.endsWith(INDEX_SUFFIX);
+        return name.endsWith(GRAPH_SUFFIX) || name.endsWith(INDEX_SUFFIX);
     }
 
     /** Deletes the files whose segment is gone, as after a crash. */
@@ -92,13 +97,21 @@ public final class SidecarDirectory extends FilterDirectory {
         }
     }
 
-    /** Ignores failures, because a derived file must not fail the index. */
-    void deleteCodes(String segment) {
-        IOUtils.deleteFilesIgnoringExceptions(path.resolve(segment + SUFFIX));
+    void deleteGraphsExcept(String segment, List<String> kept) {
+        deleteSidecars(segment + ".*" + GRAPH_SUFFIX, kept);
     }
 
-    boolean isWorthStoring(long bytes) {
-        return bytes >= fileBytesMin;
+    SegmentSidecars sidecarsOf(SegmentReader segment) {
+        IndexReader.CacheHelper core = segment.getCoreCacheHelper();
+        SegmentSidecars known = byCore.get(core.getKey());
+        return known != null
+                ? known
+                : byCore.computeIfAbsent(
+                        core.getKey(),
+                        _ -> {
+                            core.addClosedListener(key -> IOUtils.close(byCore.remove(key)));
+                            return new SegmentSidecars(this, segment.getSegmentInfo().info);
+                        });
     }
 
     /** Returns whether a file of this size leaves the disk above the soft watermark. */

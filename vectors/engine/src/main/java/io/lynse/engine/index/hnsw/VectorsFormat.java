@@ -3,8 +3,6 @@ package io.lynse.engine.index.hnsw;
 import io.lynse.engine.index.StreamingVectorsWriter;
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.half.HalfFlatFormat;
-import io.lynse.engine.row.RowDocument;
-import io.lynse.memory.MemoryPlan;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
@@ -20,10 +18,8 @@ import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsReader;
 import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
-import org.apache.lucene.store.DataAccessHint;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
-import org.apache.lucene.store.ReadAdvice;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +41,6 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
      * Must never change: it appears in file names, and Lucene looks it up when it opens a segment.
      */
     private static final String NAME = "LynseVectors";
-
-    /** Distinguishes the files of both element types from those in Lucene's own format. */
-    private static final String NAME_PREFIX = "Lynse";
-
-    /**
-     * Larger vector files may not stay in the page cache. Searches read them through a second
-     * mapping without read-ahead, because each miss would otherwise read hundreds of kilobytes.
-     */
-    private static final long RANDOM_ACCESS_BYTES_MIN =
-            MemoryPlan.ofThisProcess().pageCachedFileBytesMax();
 
     private final ElementType elements;
     private final @Nullable GraphBuilds builds;
@@ -113,36 +99,11 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
                     IndexFileNames.segmentFileName(
                             state.segmentInfo.name, state.segmentSuffix, "vex");
             linkFile = state.directory.openInput(name, IOContext.DEFAULT);
-            return new GraphReader(reader, openForRandomAccess(state, spec), linkFile, spec);
+            return new GraphReader(reader, linkFile, spec);
         } catch (IOException | RuntimeException failure) {
             IOUtils.closeWhileHandlingException(reader, linkFile);
             throw failure;
         }
-    }
-
-    /** Returns null if the vectors are small enough to stay in the page cache. */
-    private @Nullable KnnVectorsReader openForRandomAccess(SegmentReadState state, GraphSpec spec)
-            throws IOException {
-        long dimension = state.fieldInfos.fieldInfo(RowDocument.VECTOR).getVectorDimension();
-        if (state.segmentInfo.maxDoc() * dimension * elements.bytes() < RANDOM_ACCESS_BYTES_MIN)
-            return null;
-        var random =
-                new SegmentReadState(
-                        state.directory,
-                        state.segmentInfo,
-                        state.fieldInfos,
-                        IOContext.DEFAULT.withHints(DataAccessHint.RANDOM),
-                        state.segmentSuffix);
-        return openGraph(random, spec);
-    }
-
-    /** Returns how to map a file. Scans are sequential, so the default is kernel read-ahead. */
-    public static ReadAdvice readAdvice(String file, IOContext context) {
-        boolean random =
-                file.contains(NAME_PREFIX)
-                        && file.endsWith(".vec")
-                        && context.hints().contains(DataAccessHint.RANDOM);
-        return random ? ReadAdvice.RANDOM : ReadAdvice.NORMAL;
     }
 
     private KnnVectorsReader openGraph(SegmentReadState state, GraphSpec spec) throws IOException {

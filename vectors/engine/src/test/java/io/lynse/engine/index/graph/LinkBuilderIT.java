@@ -32,7 +32,8 @@ class LinkBuilderIT {
         FloatVectorValues values = BuiltGraph.values(HardData.GAUSSIAN.vectors(5_000, 24, 1));
         try (GraphCodes serial = GraphCodes.of(values, Metric.L2, 1, () -> {});
                 GraphCodes parallel = GraphCodes.of(values, Metric.L2, 3, () -> {})) {
-            assertThat(parallel.memory().mismatch(serial.memory())).isEqualTo(-1);
+            assertThat(parallel.codes().mismatch(serial.codes())).isEqualTo(-1);
+            assertThat(parallel.facts().mismatch(serial.facts())).isEqualTo(-1);
             assertThat(IntStream.range(0, values.size())).allMatch(row -> parallel.step(row) > 0);
             // This graph is poor enough to need a wider beam.
             var vectors = new GraphVectors(values, Metric.L2, parallel);

@@ -5,13 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.Links;
-import io.lynse.engine.index.hnsw.GraphMemory.Size;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
 import io.lynse.storage.disk.Watermarks;
 
-import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
@@ -42,10 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +53,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32;
+import java.util.stream.Stream;
 
 /**
  * Compares graphs with those from Lucene's own writer, which links every row. Data from released
@@ -77,7 +74,7 @@ class GraphFilesIT {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
         try (DirectoryReader reader = DirectoryReader.open(merged(segment(LYNSE, rows)))) {
             LeafReader segment = reader.leaves().getFirst().reader();
-            assertThat(GraphSearch.isLoaded(segment)).isFalse();
+            assertThat(SegmentGraph.find(segment, null, SPEC.metric())).isNull();
             for (int row = 0; row < ROWS; row++) {
                 assertThat(GraphSearch.candidates(segment, rows.get(row), 64, 1, null, ROWS))
                         .contains(row);
@@ -86,20 +83,16 @@ class GraphFilesIT {
     }
 
     @Test
-    void loadsAndSearchesLuceneGraph() throws IOException {
-        List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
+    void loadsAndSearchesLuceneGraph(@TempDir Path path) throws IOException {
+        List<float[]> rows = rows();
         var memory = memory(Long.MAX_VALUE);
-        try (DirectoryReader reader =
-                DirectoryReader.open(segment(new LuceneWriterFormat(), rows))) {
-            LeafReader segment = reader.leaves().getFirst().reader();
-            memory.load(segment, Size.ZERO, () -> {});
-            assertThat(GraphSearch.isLoaded(segment)).isTrue();
+        try (Directory stored = onDisk(path, rows, 0);
+                DirectoryReader reader = DirectoryReader.open(stored)) {
+            load(reader, memory);
             assertThat(graphReader(reader).readLinks(Arena.ofAuto(), () -> {}).entry())
                     .isEqualTo(graphReader(reader).graph().entryNode());
-            for (int row = 0; row < ROWS; row += 10) {
-                assertThat(GraphSearch.candidates(segment, rows.get(row), 64, 1, null, ROWS))
-                        .containsExactly(row);
-            }
+            for (int row = 0; row < ROWS; row += 10)
+                assertThat(search(reader, rows.get(row), 1)).containsExactly(row);
         }
         assertThat(memory.bytes()).as("closing the segment frees the codes").isZero();
     }
@@ -146,7 +139,7 @@ class GraphFilesIT {
     @Test
     void corruptLinksAreNotLoaded(@TempDir Path path) throws IOException {
         Directory source = merged(segment(LYNSE, rows()));
-        try (Directory stored = new MMapDirectory(path)) {
+        try (Directory stored = new SidecarDirectory(new MMapDirectory(path))) {
             for (String name : source.listAll())
                 stored.copyFrom(source, name, name, IOContext.DEFAULT);
             String linkFile =
@@ -160,43 +153,46 @@ class GraphFilesIT {
             var memory = memory(Long.MAX_VALUE);
             try (DirectoryReader reader = DirectoryReader.open(stored)) {
                 LeafReader segment = reader.leaves().getFirst().reader();
-                memory.load(segment, Size.ZERO, () -> {});
-                assertThat(GraphSearch.isLoaded(segment)).isFalse();
+                assertThat(load(reader, memory).problem()).isNotNull();
+                assertThat(SegmentGraph.find(segment, null, SPEC.metric())).isNull();
                 assertThat(memory.bytes()).isZero();
             }
         }
     }
 
     @Test
-    void loadsGraphOnceAnotherHasFreedTheBudget() throws IOException {
-        List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
-        Directory stored = segment(new LuceneWriterFormat(), rows);
+    void aGraphIsMappedUntilAnotherHasFreedTheBudget(@TempDir Path path) throws IOException {
+        List<float[]> rows = rows();
         var memory = memory(graphBytes());
-        try (DirectoryReader reader = DirectoryReader.open(stored)) {
-            LeafReader segment = reader.leaves().getFirst().reader();
+        try (Directory stored = onDisk(path, rows, 0);
+                DirectoryReader reader = DirectoryReader.open(stored)) {
             try (DirectoryReader other = DirectoryReader.open(stored)) {
-                memory.load(other.leaves().getFirst().reader(), Size.ZERO, () -> {});
-                memory.load(segment, Size.ZERO, () -> {});
-                assertThat(GraphSearch.isLoaded(segment)).isFalse();
+                load(other, memory);
+                load(reader, memory);
+                assertThat(graph(reader).isMapped()).isTrue();
+                assertThat(memory.usage().bytes()).isEqualTo(graphBytes());
+                assertThat(search(reader, rows.get(7), 10))
+                        .isEqualTo(search(other, rows.get(7), 10));
             }
-            assertThat(GraphSearch.candidates(segment, rows.get(7), 64, 1, null, ROWS)).contains(7);
-            await().atMost(Duration.ofMinutes(1)).until(() -> GraphSearch.isLoaded(segment));
+            await().atMost(Duration.ofMinutes(1)).until(() -> !graph(reader).isMapped());
         }
     }
 
     @Test
-    void graphMayExceedBothBudgetsByTheGraphThatItReplaces() throws IOException {
-        Directory stored = segment(new LuceneWriterFormat(4), rows());
-        long heapBytes = Links.heapBytes(ROWS, SPEC.m()) - Links.levelZeroBytes(ROWS, SPEC.m());
-        var memory = new GraphMemory(graphBytes(), heapBytes, Long.MAX_VALUE, true);
-        try (DirectoryReader replaced = DirectoryReader.open(stored);
+    void verificationReplacesAFileThatWasCorruptedWhileMapped(@TempDir Path path)
+            throws IOException {
+        try (Directory stored = onDisk(path, rows(), 0);
                 DirectoryReader reader = DirectoryReader.open(stored)) {
-            memory.load(replaced.leaves().getFirst().reader(), Size.ZERO, () -> {});
-            LeafReader segment = reader.leaves().getFirst().reader();
+            CollectionGraphs graphs = load(reader, memory(0));
+            Path file = graphFiles(path).getFirst();
+            byte[] intact = Files.readAllBytes(file);
+            Files.write(file, new byte[intact.length / 2], StandardOpenOption.WRITE);
 
-            memory.load(segment, graphReader(replaced).loadedSize(), () -> {});
+            graphs.verify(_ -> true);
+            graphs.onPublished(reader);
 
-            assertThat(GraphSearch.isLoaded(segment)).isTrue();
+            await().atMost(Duration.ofMinutes(1)).until(() -> !graphs.isLoading());
+            assertThat(file).hasBinaryContent(intact);
         }
     }
 
@@ -206,8 +202,9 @@ class GraphFilesIT {
         List<float[]> rows = rows();
         try (Directory stored = onDisk(path.resolve("a"), rows, 0);
                 Directory other = onDisk(path.resolve("b"), rows, 0)) {
-            Path file = path.resolve("a/_0.codes");
+
             int[] expected = loadAndSearch(stored, rows.get(7));
+            Path file = graphFiles(path.resolve("a")).getFirst();
             byte[] intact = Files.readAllBytes(file);
             Files.setLastModifiedTime(file, FileTime.fromMillis(0));
             assertThat(loadAndSearch(stored, rows.get(7))).isEqualTo(expected);
@@ -220,7 +217,7 @@ class GraphFilesIT {
                     List.of(
                             flipped,
                             Arrays.copyOf(intact, 500),
-                            Files.readAllBytes(path.resolve("b/_0.codes")))) {
+                            Files.readAllBytes(graphFiles(path.resolve("b")).getFirst()))) {
                 Files.write(file, unusable);
                 assertThat(loadAndSearch(stored, rows.get(7))).isEqualTo(expected);
                 assertThat(file).hasBinaryContent(intact);
@@ -229,41 +226,19 @@ class GraphFilesIT {
     }
 
     @Test
-    void codesOfVersion1AreReusedUnlessTheirBeamWasWidened(@TempDir Path path) throws IOException {
+    void theCodeFilesOfEarlierReleasesAreDeleted(@TempDir Path path) throws IOException {
         try (Directory stored = onDisk(path, rows(), 0)) {
-            Path file = path.resolve("_0.codes");
-            loadAndSearch(stored, vector());
-            byte[] current = Files.readAllBytes(file);
-
-            Files.write(file, asVersion1(current, 1));
-            loadAndSearch(stored, vector());
-            assertThat(file).hasBinaryContent(asVersion1(current, 1));
-
-            Files.write(file, asVersion1(current, Double.POSITIVE_INFINITY));
-            loadAndSearch(stored, vector());
-            assertThat(file).hasBinaryContent(current);
+            Path file = Files.createFile(path.resolve("_0.codes"));
+            new IndexWriter(stored, config(LYNSE)).rollback();
+            assertThat(file).doesNotExist();
         }
-    }
-
-    private static byte[] asVersion1(byte[] codes, double beamFactor) {
-        String codec = "LynseGraphCodes";
-        ByteBuffer bytes = ByteBuffer.wrap(codes.clone());
-        bytes.putInt(CodecUtil.headerLength(codec) - Integer.BYTES, 1);
-        bytes.duplicate()
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putDouble(
-                        CodecUtil.indexHeaderLength(codec, ByteOrder.nativeOrder().toString()),
-                        beamFactor);
-        var checksum = new CRC32();
-        checksum.update(bytes.array(), 0, codes.length - Long.BYTES);
-        return bytes.putLong(codes.length - Long.BYTES, checksum.getValue()).array();
     }
 
     @Test
     void storedCodesLiveAsLongAsTheirSegment(@TempDir Path path) throws IOException {
         try (SidecarDirectory stored = onDisk(path, rows(), 0)) {
-            Path file = Files.createFile(path.resolve("_0.codes"));
-            Path orphan = Files.createFile(path.resolve("_9.codes"));
+            Path file = Files.createFile(path.resolve("_0.0a.graph"));
+            Path orphan = Files.createFile(path.resolve("_9.0a.graph"));
             stored.deleteOrphans();
             new IndexWriter(stored, config(LYNSE)).rollback();
             assertThat(file).exists();
@@ -284,7 +259,7 @@ class GraphFilesIT {
     void codesAreNotStoredOnALowDisk(@TempDir Path path) throws IOException {
         try (Directory stored = onDisk(path, rows(), Long.MAX_VALUE)) {
             assertThat(loadAndSearch(stored, vector())).isNotEmpty();
-            assertThat(path.resolve("_0.codes")).doesNotExist();
+            assertThat(graphFiles(path)).isEmpty();
         }
     }
 
@@ -336,18 +311,53 @@ class GraphFilesIT {
             throws IOException {
         Directory source = segment(new LuceneWriterFormat(), rows);
         var target =
-                new SidecarDirectory(new MMapDirectory(path), 0, new Watermarks(softFreeBytes, 0));
+                new SidecarDirectory(new MMapDirectory(path), new Watermarks(softFreeBytes, 0));
         for (String name : source.listAll()) target.copyFrom(source, name, name, IOContext.DEFAULT);
         return target;
     }
 
     private static int[] loadAndSearch(Directory directory, float[] query) throws IOException {
         try (DirectoryReader reader = DirectoryReader.open(directory)) {
-            LeafReader segment = reader.leaves().getFirst().reader();
-            memory(Long.MAX_VALUE).load(segment, Size.ZERO, () -> {});
-            assertThat(GraphSearch.isLoaded(segment)).isTrue();
-            return Objects.requireNonNull(
-                    GraphSearch.candidates(segment, query, 64, 10, null, ROWS));
+            load(reader, memory(Long.MAX_VALUE));
+            return search(reader, query, 10);
+        }
+    }
+
+    private static CollectionGraphs load(DirectoryReader reader, GraphMemory memory) {
+        var ignoring =
+                new GraphMerges.Listener() {
+                    @Override
+                    public void onMergeEnded() {}
+
+                    @Override
+                    public void onWriteFailure() {}
+                };
+        var graphs =
+                new CollectionGraphs(
+                        new GraphBuilds(Long.MAX_VALUE, memory),
+                        new GraphBuildCounter(),
+                        ignoring,
+                        () -> 0);
+        graphs.request(GraphRequest.of(SPEC));
+        graphs.onPublished(reader);
+        await().atMost(Duration.ofMinutes(1)).until(() -> !graphs.isLoading());
+        return graphs;
+    }
+
+    private static SegmentGraph graph(DirectoryReader reader) {
+        return Objects.requireNonNull(
+                SegmentGraph.find(reader.leaves().getFirst().reader(), null, SPEC.metric()));
+    }
+
+    private static int[] search(DirectoryReader reader, float[] query, int k) throws IOException {
+        return Objects.requireNonNull(
+                GraphSearch.candidates(
+                        graph(reader), query, 64, k, null, ROWS, Float.POSITIVE_INFINITY));
+    }
+
+    private static List<Path> graphFiles(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".graph")).toList();
         }
     }
 

@@ -62,7 +62,7 @@ class GraphMergesIT {
     void fullDiskAbortsMergeWithoutClosingWriter() throws IOException {
         add(ROWS);
         disk.full = true;
-        merges.request(SPEC);
+        merges.request(GraphRequest.of(SPEC));
         writer.maybeMerge();
         await().atMost(Duration.ofMinutes(1)).until(() -> ended.get() > 0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
@@ -99,7 +99,7 @@ class GraphMergesIT {
         writer.rollback();
         open(GraphHeapEstimate.bytes(ROWS - 1, SPEC.m()));
         add(ROWS);
-        merges.request(SPEC);
+        merges.request(GraphRequest.of(SPEC));
         writer.maybeMerge();
         assertThat(ended).hasValue(0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import java.util.ArrayList;
 import java.util.List;
 
 class GraphPlanTest {
@@ -43,17 +44,36 @@ class GraphPlanTest {
                             List.of(graph("g", 61_436), flat("t", 2_047)),
                             new UpToDate()),
                     arguments(
-                            "a large tail is merged into the graph",
+                            "a tail gets its own graph beside a large one",
                             List.of(flat("t", 2_048), graph("g", 61_436), flat("u", 1)),
-                            merge(63_485, "g", "t", "u")),
+                            merge(2_049, "t", "u")),
                     arguments(
-                            "a large graph allows a longer tail",
-                            List.of(graph("g", 128_000), flat("t", 3_999)),
+                            "a smaller graph absorbs rows at three quarters of its size",
+                            List.of(
+                                    graph("g", 128_000),
+                                    graph("h", 8_000),
+                                    graph("i", 4_000),
+                                    flat("t", 2_000)),
+                            merge(14_000, "h", "i", "t")),
+                    arguments(
+                            "levels stay apart below that",
+                            List.of(
+                                    graph("g", 128_000),
+                                    graph("h", 8_000),
+                                    graph("i", 4_000),
+                                    flat("t", 1_999)),
                             new UpToDate()),
                     arguments(
-                            "the tail is merged at 1/32 of the graph",
-                            List.of(graph("g", 128_000), flat("t", 4_000)),
-                            merge(132_000, "g", "t")),
+                            "the largest graph absorbs all rows at a quarter of its size",
+                            List.of(graph("g", 128_000), graph("h", 30_000), flat("t", 2_000)),
+                            merge(160_000, "g", "h", "t")),
+                    arguments(
+                            "a rewrite includes the new versions of its deleted rows",
+                            List.of(
+                                    new Segment("g", 10_000, 4_000, true, false),
+                                    graph("h", 5_900),
+                                    flat("t", 100)),
+                            merge(10_000, "g", "t", "h")),
                     arguments(
                             "a graph with many deleted rows is rewritten",
                             List.of(new Segment("g", 10_000, 7_999, true, false)),
@@ -65,7 +85,7 @@ class GraphPlanTest {
                     arguments(
                             "the larger of two graphs is extended",
                             List.of(graph("h", 5_000), graph("g", 9_000), flat("t", 3_000)),
-                            merge(12_000, "g", "t")),
+                            merge(17_000, "g", "h", "t")),
                     arguments(
                             "the next graph is extended if the largest is at the heap limit",
                             List.of(graph("g", 199_000), graph("h", 5_000), flat("t", 9_000)),
@@ -117,6 +137,29 @@ class GraphPlanTest {
 
         assertThat(GraphPlan.of(segments, M, HEAP, 10_000)).isEqualTo(merge(10_000, "a", "c"));
         assertThat(GraphPlan.of(segments, M, HEAP, 5_000)).isEqualTo(merge(9_000, "a"));
+    }
+
+    @Test
+    void steadyWritesCopyARowALogarithmicNumberOfTimes() {
+        assertThat(copiesPerRow(100_000)).isLessThan(8);
+        assertThat(copiesPerRow(1_000_000)).isLessThan(10);
+    }
+
+    /** Doubles a collection in steps of 1,000 rows. */
+    private static double copiesPerRow(int rows) {
+        var segments = new ArrayList<>(List.of(graph("g", rows)));
+        long copied = 0;
+        for (int step = 0; step < rows / 1_000; step++) {
+            segments.add(flat("t" + step, 1_000));
+            while (GraphPlan.of(segments, M, Long.MAX_VALUE, Long.MAX_VALUE)
+                    instanceof Merge merge) {
+                segments.removeIf(segment -> merge.segments().contains(segment.name()));
+                copied += merge.rows();
+                segments.add(graph("g" + copied, merge.rows()));
+            }
+            assertThat(segments).hasSizeLessThanOrEqualTo(10);
+        }
+        return (double) copied / rows;
     }
 
     private static Segment flat(String name, int rows) {
