@@ -94,6 +94,7 @@ class ApiKeyIT {
                         "/add_sparse_vectors",
                         "/hybrid_search",
                         "/create_vector_field",
+                        "/remove_vector_field",
                         "/add_named_vectors",
                         "/build_vector_field_index",
                         "/remove_vector_field_index",

@@ -73,6 +73,7 @@ class DeclaredRoutesTest {
                 "/build_index",
                 "/remove_index",
                 "/create_vector_field",
+                "/remove_vector_field",
                 "/cluster/promote"
             })
     void controlRoutesNeedTheLeader(String path) {

@@ -9,6 +9,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Deadline;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.index.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,8 @@ public interface CatalogOperations {
 
     /**
      * Atomically removes the keys in {@code remove}, and then adds or replaces the properties in
-     * {@code set}.
+     * {@code set}. The properties of {@link RemovedVectors#removal} also remove their vectors, or
+     * fail with Conflict before an upgrade is finalized.
      *
      * @throws LynseException NotFound if the database or the collection does not exist;
      *     InvalidArgument if the result would exceed a limit of {@link CollectionProperties}

@@ -15,6 +15,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.Presence;
@@ -77,6 +78,7 @@ final class CollectionLoader {
                     (_, deadline) ->
                             backend.vectorFields().createVectorField(name, field, deadline));
         }
+        removeVectors();
         source.readRows(this::add);
         flush();
         source.readBlobs(this::writeBlob);
@@ -100,6 +102,16 @@ final class CollectionLoader {
                 new io.lynse.model.CollectionDefinition(
                         definition.spec(), mode, definition.indexParameters(), List.of(), Map.of()),
                 deadline);
+    }
+
+    /** This precedes the rows, so that their segments use no space for a removed main vector. */
+    private void removeVectors() {
+        var removal = RemovedVectors.of(definition.properties()).removal().set().values();
+        if (removal.isEmpty()) return;
+        calls.run(
+                (_, deadline) ->
+                        backend.catalog().updateProperties(name, removal, List.of(), deadline));
+        properties.keySet().removeAll(removal.keySet());
     }
 
     private void add(PortableRow row) {

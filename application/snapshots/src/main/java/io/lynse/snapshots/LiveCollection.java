@@ -11,6 +11,7 @@ import io.lynse.model.CollectionStats;
 import io.lynse.model.OrderStamp;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.page.RowScope;
 
@@ -34,6 +35,7 @@ final class LiveCollection {
     private final BackendCalls calls;
     private final CollectionName name;
     private final CollectionStats start;
+    private final RemovedVectors removed;
 
     /** The stamp of the newest row at the start. It ends the scan under continuous inserts. */
     private final Optional<OrderStamp> newest;
@@ -50,6 +52,7 @@ final class LiveCollection {
         this.backend = backend;
         this.calls = calls;
         this.name = name;
+        this.removed = RemovedVectors.of(backend.catalog().properties(name));
         this.start = stats(backend, calls, name);
         this.newest = start.rows() == 0 ? Optional.empty() : newestStamp(backend, calls, name);
     }
@@ -97,10 +100,19 @@ final class LiveCollection {
                     != start.info().dimension() * start.info().elementType().bytes()) {
                 throw changed("re-created");
             }
-            consumer.accept(item.row());
+            consumer.accept(withoutRemovedVectors(item.row()));
             count++;
         }
         return count;
+    }
+
+    private PortableRow withoutRemovedVectors(PortableRow row) {
+        return new PortableRow(
+                row.id(),
+                removed.hasMain() ? new byte[row.vector().length] : row.vector(),
+                row.fields(),
+                row.deleted(),
+                removed.strip(row.attachments()));
     }
 
     /** Reads all blobs, and returns their number. */
@@ -122,6 +134,8 @@ final class LiveCollection {
     void requireUnchanged() {
         CollectionStats end = stats(backend, calls, name);
         if (!end.info().id().equals(start.info().id())) throw changed("re-created");
+        if (!removed.equals(RemovedVectors.of(backend.catalog().properties(name))))
+            throw changed("changed by the removal of a vector");
         // A new generation counts from zero, so it would hide a compaction.
         if (!end.info().generation().equals(start.info().generation())) throw changed("resharded");
         if (end.rowsEver() - end.rows() != start.rowsEver() - start.rows()) {

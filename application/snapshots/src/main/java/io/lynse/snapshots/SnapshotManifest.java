@@ -3,6 +3,7 @@ package io.lynse.snapshots;
 import io.lynse.model.Checksums;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Names;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
@@ -48,8 +49,8 @@ record SnapshotManifest(String kind, List<Member> collections) {
     /** An older release would restore a multivector field as a field of single vectors. */
     private static final int MULTIVECTOR_VERSION = 3;
 
-    /** An older release does not have the index parameter {@code on_disk}. */
-    private static final int ON_DISK_VERSION = 4;
+    /** An older release has neither removed vectors nor the index parameter {@code on_disk}. */
+    private static final int VECTOR_STORAGE_VERSION = 4;
 
     /**
      * One collection of the snapshot.
@@ -89,7 +90,8 @@ record SnapshotManifest(String kind, List<Member> collections) {
 
     private static int version(Member member) {
         CollectionDefinition definition = member.definition();
-        if (definition.hasOnDiskIndex()) return ON_DISK_VERSION;
+        if (definition.hasOnDiskIndex() || !RemovedVectors.of(definition.properties()).isEmpty())
+            return VECTOR_STORAGE_VERSION;
         if (definition.hasMultivectorFields()) return MULTIVECTOR_VERSION;
         return member.extendedRows() || !definition.properties().isEmpty()
                 ? EXTENDED_VERSION
@@ -141,7 +143,7 @@ record SnapshotManifest(String kind, List<Member> collections) {
         ManifestObject json = ManifestObject.read(source, FILE);
         json.requireText("format", FORMAT);
         long version = json.integer("version", 1, Integer.MAX_VALUE);
-        if (version > ON_DISK_VERSION) {
+        if (version > VECTOR_STORAGE_VERSION) {
             throw json.invalid("version " + version + " requires a newer release of Lynse");
         }
         try {

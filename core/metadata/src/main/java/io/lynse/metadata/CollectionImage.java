@@ -5,6 +5,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.ElementType;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 
@@ -218,6 +219,7 @@ public record CollectionImage(
     }
 
     CollectionImage withIndex(@Nullable IndexMode mode, String parameters) {
+        if (removedVectors().hasMain()) return this;
         return new CollectionImage(
                 id,
                 name,
@@ -293,21 +295,27 @@ public record CollectionImage(
                 resharding);
     }
 
+    /** Also drops the definitions and indexes of the vectors that the properties remove. */
     CollectionImage withProperties(CollectionProperties changed) {
+        var removed = RemovedVectors.of(changed);
         return new CollectionImage(
                 id,
                 name,
                 dimension,
                 elementType,
                 description,
-                indexMode,
-                indexParameters,
+                removed.hasMain() ? IndexMode.DEFAULT : indexMode,
+                removed.hasMain() ? NO_PARAMETERS : indexParameters,
                 table,
                 nextId,
-                vectorFields,
+                removed.remaining(vectorFields),
                 aliases,
                 changed,
                 origin,
                 resharding);
+    }
+
+    public RemovedVectors removedVectors() {
+        return RemovedVectors.of(properties);
     }
 }

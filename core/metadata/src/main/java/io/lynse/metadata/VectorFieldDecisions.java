@@ -2,6 +2,7 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 
 import java.util.Optional;
@@ -31,6 +32,8 @@ final class VectorFieldDecisions {
                             + ", got "
                             + field.dimension());
         }
+        if (collection.removedVectors().hasField(field.name()))
+            return Decision.rejected(RemovedVectors.removedField(field.name()));
         Optional<VectorField> existing = collection.vectorField(field.name());
         if (existing.isPresent()) {
             return existing.get().equals(field)

@@ -8,6 +8,7 @@ import io.lynse.metadata.Generation;
 import io.lynse.metadata.Resharding;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
@@ -112,11 +113,16 @@ final class CatalogDiff {
                 if (resharding != null && !resharding.isSwitched()) continue;
                 repairs.add(new CatalogRepair.Create(collection));
             } else {
-                addUpdates(collection, info, actual.indexParameters().get(info.id()), repairs);
+                addUpdates(collection, info, actual, repairs);
             }
+            // A restored group can have removed more than the metadata has. That cannot be undone.
+            RemovedVectors removed = actual.removedFrom(collection.id());
+            RemovedVectors missed = collection.removedVectors().minus(removed);
+            if (!missed.isEmpty())
+                repairs.add(new CatalogRepair.RemoveVectors(collection.id(), missed));
             List<VectorField> defined =
                     actual.vectorFields().getOrDefault(collection.id(), List.of());
-            for (VectorField field : collection.vectorFields()) {
+            for (VectorField field : removed.remaining(collection.vectorFields())) {
                 if (!defined.contains(field)) {
                     repairs.add(new CatalogRepair.DefineVectorField(collection.id(), field));
                 }
@@ -194,9 +200,10 @@ final class CatalogDiff {
     private static void addUpdates(
             CollectionImage collection,
             CollectionInfo actual,
-            @Nullable IndexParameters parameters,
+            GroupCatalog catalog,
             List<CatalogRepair> repairs) {
-        if (!indexMatches(actual, parameters, collection)) {
+        if (!catalog.removedFrom(actual.id()).hasMain()
+                && !indexMatches(actual, catalog.indexParameters().get(actual.id()), collection)) {
             repairs.add(new CatalogRepair.SetIndex(collection));
         }
         String description = collection.description();

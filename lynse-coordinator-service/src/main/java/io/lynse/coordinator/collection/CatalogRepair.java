@@ -2,6 +2,7 @@ package io.lynse.coordinator.collection;
 
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.reshard.CollectionAccess;
 
@@ -32,5 +33,8 @@ public sealed interface CatalogRepair {
     record DefineVectorField(CollectionId collection, VectorField field) implements CatalogRepair {}
 
     record SetDescription(CollectionImage collection, String description)
+            implements CatalogRepair {}
+
+    record RemoveVectors(CollectionId collection, RemovedVectors removed)
             implements CatalogRepair {}
 }

@@ -23,6 +23,7 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.PropertyChange;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
@@ -227,12 +228,25 @@ public final class CollectionService {
         return declared;
     }
 
-    /** Changes properties. Only the metadata stores them, so no shard group receives an entry. */
+    /** Changes properties. The shard groups receive only those that remove vectors. */
     public void updateProperties(
             CollectionImage collection, PropertyChange change, Deadline deadline) {
         requirePropertySupport(deadline);
-        LeaderCommands.Result _ =
-                propose(new Command.ChangeProperties(collection.id(), change), deadline);
+        var removed = RemovedVectors.of(change.set());
+        if (!removed.isEmpty()) {
+            removed.requireSupportedAt(latestImage(deadline).formatLevel());
+            requireFormatLevel(FormatLevel.VECTOR_STORAGE, deadline);
+        }
+        LeaseEpoch lease =
+                propose(new Command.ChangeProperties(collection.id(), change), deadline).lease();
+        if (removed.isEmpty()) return;
+        applyCommitted(
+                () ->
+                        applyToGroups(
+                                collection.table().groups(),
+                                OutgoingEntry.removeVectors(collection.id(), removed),
+                                lease,
+                                deadline));
     }
 
     public void requirePropertySupport(Deadline deadline) {
@@ -378,6 +392,7 @@ public final class CollectionService {
             @Nullable IndexMode mode,
             String parameters,
             Deadline deadline) {
+        collection.removedVectors().requireIndexable(mode);
         LeaseEpoch lease =
                 propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
         CollectionImage changed = catalog.require(collection.name());

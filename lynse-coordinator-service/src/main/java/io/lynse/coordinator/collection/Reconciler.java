@@ -128,6 +128,9 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                 if (repair instanceof CatalogRepair.DefineVectorField(_, VectorField field)) {
                     gate.requireForEntries(field.formatLevel(), Set.of(group), deadline);
                 }
+                if (repair instanceof CatalogRepair.RemoveVectors) {
+                    gate.requireForEntries(FormatLevel.VECTOR_STORAGE, Set.of(group), deadline);
+                }
                 if (repair instanceof CatalogRepair.Create(CollectionImage collection)
                         && collection.name().formatLevel() > FormatLevel.VECTORS) {
                     gate.requireForEntries(
@@ -179,6 +182,8 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                     OutgoingEntry.dropDatabase(database, idLimit);
             case CatalogRepair.Create(var collection) -> create(group, collection);
             case CatalogRepair.SetAccess(var id, var access) -> OutgoingEntry.setAccess(id, access);
+            case CatalogRepair.RemoveVectors(var id, var removed) ->
+                    OutgoingEntry.removeVectors(id, removed);
             case CatalogRepair.Drop(var id) -> OutgoingEntry.drop(id);
             case CatalogRepair.SetIndex(var collection) -> OutgoingEntry.setIndex(collection);
             case CatalogRepair.DefineVectorField(var id, var field) ->

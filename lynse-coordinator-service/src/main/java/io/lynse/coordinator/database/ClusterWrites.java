@@ -71,6 +71,7 @@ final class ClusterWrites implements WriteOperations {
                 name,
                 batch.vectors().dimension(),
                 collection -> {
+                    collection.removedVectors().requireMain();
                     limit.admit(
                             collection,
                             batch.count(),
@@ -97,6 +98,7 @@ final class ClusterWrites implements WriteOperations {
         memory.countHeap(ids.size() * (ids instanceof Ids.Mixed ? TEXT_ROW_BYTES : ROW_BYTES));
         Function<CollectionImage, Long> request =
                 collection -> {
+                    collection.removedVectors().requireWritable(change);
                     RowChange prepared =
                             RowChangePreparation.prepare(
                                     change,

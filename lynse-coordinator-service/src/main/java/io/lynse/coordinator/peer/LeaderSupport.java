@@ -29,6 +29,8 @@ public final class LeaderSupport {
             RequiredCollectionRequest.requireLeaderSupport(body, image);
         } else if (path.equals("/create_vector_field") && hasMultivectorFlag(body)) {
             require(image, FormatLevel.SCORERS, "multivectors");
+        } else if (path.equals("/remove_vector_field")) {
+            require(image, FormatLevel.VECTOR_STORAGE, "the removal of vectors");
         } else if (path.startsWith("/cluster/reshard")) {
             require(image, FormatLevel.RESHARDING, "resharding");
         } else if (path.equals("/cluster/set-replication-factor")) {

@@ -11,6 +11,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
 import io.lynse.model.RowId;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.reshard.ChangeCursor;
@@ -57,6 +58,10 @@ public final class GroupGenerations implements GenerationCalls {
             Deadline deadline) {
         calls.appendCreation(
                 part, OutgoingEntry.createGeneration(part.id(), collection, access), deadline);
+        RemovedVectors removed = collection.removedVectors();
+        // This precedes the copy, so that the new segments use no space for a removed main vector.
+        if (access.mode() == CollectionAccess.Mode.RECEIVING && !removed.isEmpty())
+            calls.append(part, OutgoingEntry.removeVectors(part.id(), removed), deadline);
         Resharding resharding = collection.resharding();
         // The used ids of a collection are those of all its parts, so one part needs them.
         if (resharding != null
@@ -121,6 +126,8 @@ public final class GroupGenerations implements GenerationCalls {
     private static List<OutgoingEntry> missingIndexes(
             CollectionId id, CollectionImage collection, GroupCatalog catalog) {
         var entries = new ArrayList<OutgoingEntry>();
+        RemovedVectors missed = collection.removedVectors().minus(catalog.removedFrom(id));
+        if (!missed.isEmpty()) entries.add(OutgoingEntry.removeVectors(id, missed));
         if (!hasIndex(id, collection, catalog)) entries.add(OutgoingEntry.setIndex(id, collection));
         List<VectorField> defined = catalog.vectorFields().getOrDefault(id, List.of());
         for (VectorField field : collection.vectorFields()) {

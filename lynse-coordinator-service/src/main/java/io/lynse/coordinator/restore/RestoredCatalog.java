@@ -13,6 +13,8 @@ import io.lynse.metadata.Resharding;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 
 import org.slf4j.Logger;
@@ -25,8 +27,8 @@ import java.util.Set;
 
 /**
  * Adds to the metadata what only a restored group knows. A stored image can predate the first write
- * of a collection, which fixes its dimension, and the creation of a vector field. Any coordinator
- * can repeat this step, so it survives a change of leader.
+ * of a collection, which fixes its dimension, and the creation or removal of a vector field. Any
+ * coordinator can repeat this step, so it survives a change of leader.
  */
 public final class RestoredCatalog {
     private static final Logger log = LoggerFactory.getLogger(RestoredCatalog.class);
@@ -69,6 +71,14 @@ public final class RestoredCatalog {
             }
         }
         try {
+            for (Command.ChangeProperties command : missingRemovals(image, catalog)) {
+                context.gate()
+                        .requireForCommands(
+                                FormatLevel.VECTOR_STORAGE,
+                                Set.of(group.id()),
+                                Deadline.after(CALL_TIMEOUT));
+                context.commands().propose(command, Deadline.after(CALL_TIMEOUT));
+            }
             for (Command.CreateVectorField command : missingVectorFields(image, catalog)) {
                 context.gate()
                         .requireForCommands(
@@ -115,9 +125,23 @@ public final class RestoredCatalog {
         for (CollectionImage collection : image.collections().values()) {
             for (VectorField field :
                     catalog.vectorFields().getOrDefault(collection.id(), List.of())) {
-                if (collection.vectorField(field.name()).isEmpty())
+                if (collection.vectorField(field.name()).isEmpty()
+                        && !collection.removedVectors().hasField(field.name()))
                     commands.add(new Command.CreateVectorField(collection.id(), field));
             }
+        }
+        return commands;
+    }
+
+    /** Returns the commands that remove the vectors that only the group has removed. */
+    static List<Command.ChangeProperties> missingRemovals(
+            ClusterImage image, GroupCatalog catalog) {
+        var commands = new ArrayList<Command.ChangeProperties>();
+        for (CollectionImage collection : image.collections().values()) {
+            RemovedVectors missing =
+                    catalog.removedFrom(collection.id()).minus(collection.removedVectors());
+            if (!missing.isEmpty())
+                commands.add(new Command.ChangeProperties(collection.id(), missing.removal()));
         }
         return commands;
     }

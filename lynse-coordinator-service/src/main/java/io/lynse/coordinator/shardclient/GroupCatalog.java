@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
@@ -22,7 +23,18 @@ public record GroupCatalog(
         List<CollectionInfo> collections,
         Map<CollectionId, IndexParameters> indexParameters,
         Map<CollectionId, List<VectorField>> vectorFields,
-        Map<CollectionId, CollectionAccess> access) {
+        Map<CollectionId, CollectionAccess> access,
+        Map<CollectionId, RemovedVectors> removedVectors) {
+    /** Creates a catalog without removed vectors. */
+    public GroupCatalog(
+            List<String> databases,
+            List<CollectionInfo> collections,
+            Map<CollectionId, IndexParameters> indexParameters,
+            Map<CollectionId, List<VectorField>> vectorFields,
+            Map<CollectionId, CollectionAccess> access) {
+        this(databases, collections, indexParameters, vectorFields, access, Map.of());
+    }
+
     /** Creates a catalog whose collections were never resharded. */
     public GroupCatalog(
             List<String> databases,
@@ -46,6 +58,7 @@ public record GroupCatalog(
         indexParameters = Map.copyOf(indexParameters);
         vectorFields = Map.copyOf(vectorFields);
         access = Map.copyOf(access);
+        removedVectors = Map.copyOf(removedVectors);
     }
 
     /** Returns {@link CollectionAccess#MISSING} if the group lacks the generation. */
@@ -55,5 +68,9 @@ public record GroupCatalog(
         return collections.stream().anyMatch(info -> info.id().equals(id))
                 ? CollectionAccess.INITIAL
                 : CollectionAccess.MISSING;
+    }
+
+    public RemovedVectors removedFrom(CollectionId id) {
+        return removedVectors.getOrDefault(id, RemovedVectors.none());
     }
 }

@@ -12,6 +12,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.change.RowChange;
@@ -23,6 +24,7 @@ import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.KeyKind;
 import io.lynse.query.api.DeletionEntry;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.ReshardWire;
@@ -309,6 +311,12 @@ public final class OutgoingEntry {
                     .setIndexParameters(IndexWire.message(indexParameters(collection, mode)));
         }
         return out.build();
+    }
+
+    /** Creates an entry that removes vectors from a generation. It needs format level 12. */
+    public static OutgoingEntry removeVectors(CollectionId generation, RemovedVectors removed) {
+        return new OutgoingEntry(
+                EntryType.REMOVE_VECTORS, DefinitionWire.message(generation, removed.removal()));
     }
 
     /** Creates an entry that sets the access of a generation. It needs format level 9. */

@@ -25,6 +25,7 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.SkippedEvents;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
@@ -74,6 +75,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -422,12 +424,18 @@ public final class ShardClient {
                         .toList();
         var parameters = new HashMap<CollectionId, IndexParameters>();
         var vectorFields = new HashMap<CollectionId, List<VectorField>>();
+        var removed = new HashMap<CollectionId, RemovedVectors>();
         var access = new HashMap<CollectionId, CollectionAccess>();
         for (int i = 0; i < collections.size(); i++) {
             IndexMode mode = collections.get(i).indexMode();
             CollectionState state = reply.getCollections(i);
             access.put(
                     collections.get(i).id(), calls.decode(state.getAccess(), ReshardWire::access));
+            if (state.getRemovedVectorsCount() > 0) {
+                removed.put(
+                        collections.get(i).id(),
+                        new RemovedVectors(Set.copyOf(state.getRemovedVectorsList())));
+            }
             if (state.getVectorFieldsCount() > 0) {
                 vectorFields.put(
                         collections.get(i).id(),
@@ -447,7 +455,8 @@ public final class ShardClient {
                 collections,
                 parameters,
                 vectorFields,
-                access);
+                access,
+                removed);
     }
 
     /**

@@ -18,6 +18,9 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
@@ -188,6 +191,31 @@ class CatalogDiffTest {
 
     private static CatalogRepair create(CollectionName name) {
         return new CatalogRepair.Create(image(name));
+    }
+
+    @Test
+    void aMissedRemovalIsRepairedAndNoRemovalIsUndone() {
+        CollectionId id = image(DOCS).id();
+        var field =
+                new VectorField(
+                        "f", 2, ElementType.FLOAT32, IndexMode.DEFAULT, IndexParameters.NONE);
+        ClusterImage image = apply(IMAGE, new Command.RaiseFormatLevel(FormatLevel.VECTOR_STORAGE));
+        image = apply(image, new Command.CreateVectorField(id, field));
+        image = apply(image, new Command.ChangeProperties(id, RemovedVectors.main().removal()));
+        var actual =
+                new GroupCatalog(
+                        List.of("db"),
+                        List.of(image(DOCS).info(), image(MORE).info()),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(id, RemovedVectors.field("f")));
+        assertThat(CatalogDiff.between(image, SG0, actual))
+                .isEqualTo(
+                        new CatalogDiff.Comparison.Differs(
+                                List.of(
+                                        new CatalogRepair.RemoveVectors(
+                                                id, RemovedVectors.main()))));
     }
 
     private static CollectionImage image(CollectionName name) {

@@ -15,6 +15,7 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -29,7 +30,7 @@ import java.util.Map;
 
 class RestoredCatalogTest {
     @Test
-    void adoptsOnlyTheMissingFieldsOfKnownCollections() {
+    void adoptsOnlyTheMissingFieldsAndRemovalsOfKnownCollections() {
         var known = new CollectionId(1);
         var authority =
                 new InMemoryAuthority(
@@ -67,6 +68,26 @@ class RestoredCatalogTest {
                                 List.of(field("dropped"))));
         assertThat(RestoredCatalog.missingVectorFields(authority.image(), catalog))
                 .containsExactly(new Command.CreateVectorField(known, field("image")));
+
+        // The image has removed one field, and the group another.
+        authority.propose(
+                new Command.RaiseFormatLevel(FormatLevel.VECTOR_STORAGE),
+                Deadline.after(Duration.ofMinutes(1)));
+        authority.propose(
+                new Command.ChangeProperties(known, RemovedVectors.field("image").removal()),
+                Deadline.after(Duration.ofMinutes(1)));
+        var audio = RemovedVectors.field("audio");
+        var other =
+                new GroupCatalog(
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        Map.of(known, List.of(field("image"))),
+                        Map.of(),
+                        Map.of(known, audio));
+        assertThat(RestoredCatalog.missingVectorFields(authority.image(), other)).isEmpty();
+        assertThat(RestoredCatalog.missingRemovals(authority.image(), other))
+                .containsExactly(new Command.ChangeProperties(known, audio.removal()));
     }
 
     private static VectorField field(String name) {

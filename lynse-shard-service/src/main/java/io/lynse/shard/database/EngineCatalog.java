@@ -15,6 +15,7 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionSwitch;
 import io.lynse.model.Deadline;
 import io.lynse.model.PropertyChange;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
@@ -277,7 +278,12 @@ final class EngineCatalog implements CatalogOperations {
         Catalog catalog = engine.catalog();
         CollectionId id = describe(catalog, name).id();
         if (change.applyTo(catalog.properties(id)).equals(catalog.properties(id))) return;
-        entries.apply(EntryType.CHANGE_PROPERTIES, DefinitionWire.message(id, change), deadline);
+        var removed = RemovedVectors.of(change.set());
+        removed.requireSupportedAt(Math.max(membership.finalizedLevel(), catalog.formatLevel()));
+        entries.apply(
+                removed.isEmpty() ? EntryType.CHANGE_PROPERTIES : EntryType.REMOVE_VECTORS,
+                DefinitionWire.message(id, change),
+                deadline);
     }
 
     @Override

@@ -22,6 +22,8 @@ import io.lynse.engine.apply.VectorOperation.DropCollection;
 import io.lynse.engine.apply.VectorOperation.DropDatabase;
 import io.lynse.engine.apply.VectorOperation.Malformed;
 import io.lynse.engine.apply.VectorOperation.MarkRows;
+import io.lynse.engine.apply.VectorOperation.PurgeVectors;
+import io.lynse.engine.apply.VectorOperation.RemoveVectors;
 import io.lynse.engine.apply.VectorOperation.SetAccess;
 import io.lynse.engine.apply.VectorOperation.SwitchCollection;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
@@ -139,6 +141,8 @@ public final class EntryValidator {
                     ChangeAliases _,
                     DefineCollection _,
                     ChangeProperties _,
+                    RemoveVectors _,
+                    PurgeVectors _,
                     DefineVectorField _,
                     SetAccess _,
                     SwitchCollection _,

@@ -8,6 +8,8 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.change.RowChange;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
@@ -36,6 +38,7 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
      */
     public final ApplyResult write(EncodedEntry entry, RequestMemory memory, Deadline deadline) {
         ParsedEntry parsed = EntryValidator.parse(entry);
+        rejectRemovedVectors(parsed);
         if (parsed.decoded().entry()
                 instanceof VectorOperation.ChangeRows(CollectionId id, RowChange change, _))
             engine().prepareChange(id, change, deadline);
@@ -55,6 +58,22 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
                     engine().submitFiltered(id, change.ids(), where, memory, deadline, submission);
             default -> submission.get();
         };
+    }
+
+    /** A coordinator with outdated metadata could otherwise store vectors after their purge. */
+    private void rejectRemovedVectors(ParsedEntry entry) {
+        if (!(entry.decoded().entry() instanceof VectorOperation operation)
+                || !(operation.targetCollection() instanceof CollectionId id)
+                || engine().quarantine() != null) return;
+        var removed = RemovedVectors.of(engine().catalog().properties(id));
+        if (removed.isEmpty() || !isFirstAttempt(entry)) return;
+        switch (operation) {
+            case VectorOperation.WriteRows _ -> removed.requireMain();
+            case VectorOperation.ChangeRows rows -> removed.requireWritable(rows.change());
+            case VectorOperation.AttachVectors(_, AttachmentBatch.Named named, _) ->
+                    removed.requireField(named.field());
+            default -> {}
+        }
     }
 
     private boolean isFirstAttempt(ParsedEntry entry) {

@@ -20,6 +20,7 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
@@ -548,12 +549,14 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             var parameters = IndexWire.message(catalog.indexParameters(info.id()));
             var fields =
                     catalog.vectorFields(info.id()).stream().map(EntryWire::vectorField).toList();
+            var removed = RemovedVectors.of(catalog.properties(info.id()));
             stateUnlessDropped(info)
                     .map(
                             state ->
                                     state.toBuilder()
                                             .setIndexParameters(parameters)
                                             .addAllVectorFields(fields)
+                                            .addAllRemovedVectors(removed.keys())
                                             .setAccess(
                                                     ReshardWire.message(catalog.access(info.id()))))
                     .ifPresent(out::addCollections);

@@ -10,6 +10,7 @@ import io.lynse.shard.stream.StreamServices;
 import io.lynse.shard.upload.UploadResources;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.resource.RateLimiter;
+import io.lynse.storage.resource.TaskPool;
 
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +30,7 @@ public final class MemberResources implements AutoCloseable {
     public final EngineResources engines;
     public final StreamServices streams;
     final UploadResources uploads;
+    final TaskPool purges = TaskPool.lowPriority("lynse-vector-purge");
     final MemberClients clients;
     private final AtomicBoolean warmUpPending = new AtomicBoolean(true);
 
@@ -62,6 +64,7 @@ public final class MemberResources implements AutoCloseable {
 
     @Override
     public void close() {
+        purges.close();
         uploads.close();
         clients.close();
         streams.close();

@@ -28,7 +28,8 @@ public record MemberRuntime(
         MemberDriver driver,
         ReplicaStreams streams,
         CheckpointUploader uploader,
-        BlockUploader blocks)
+        BlockUploader blocks,
+        VectorPurger purger)
         implements AutoCloseable {
 
     /**
@@ -76,7 +77,9 @@ public record MemberRuntime(
                         driver,
                         uploader,
                         shared.clients.storeCheck());
-        return new MemberRuntime(engine, membership, catchUp, driver, streams, uploader, blocks);
+        var purger = VectorPurger.start(engine, membership, driver, shared.purges.newGroup());
+        return new MemberRuntime(
+                engine, membership, catchUp, driver, streams, uploader, blocks, purger);
     }
 
     /**
@@ -97,6 +100,7 @@ public record MemberRuntime(
     public void close() {
         try (driver;
                 uploader) {
+            purger.close();
             blocks.close();
         }
     }

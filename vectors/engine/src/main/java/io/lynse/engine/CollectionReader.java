@@ -93,6 +93,7 @@ final class CollectionReader {
         return views.withView(
                 id,
                 (info, view) -> {
+                    views.record(id).removedVectors().requireMain();
                     float[][] one = {query.vector()};
                     validateQuery(one[0], view.dimension());
                     collections.get(id).awaitGraphs(deadline);
@@ -159,7 +160,10 @@ final class CollectionReader {
                 options.where(),
                 memory,
                 deadline,
-                rows -> sparse.search(rows, field, query, options, memory, deadline));
+                rows -> {
+                    views.record(id).removedVectors().requireSparse(field);
+                    return sparse.search(rows, field, query, options, memory, deadline);
+                });
     }
 
     SparseStatistics sparseStatistics(
@@ -231,6 +235,7 @@ final class CollectionReader {
         return views.withView(
                 id,
                 (info, view) -> {
+                    views.record(id).removedVectors().requireMain();
                     collections.get(id).awaitGraphs(deadline);
                     var batch =
                             new BatchPlan(

@@ -23,6 +23,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.formula.Formula;
 import io.lynse.model.index.Metric;
@@ -54,6 +55,8 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
         return views.withView(
                 id,
                 (_, view) -> {
+                    if (request.scorer() instanceof VectorScorer scorer)
+                        requireNotRemoved(id, scorer);
                     FilteredRows rows = views.scope(view, request.where(), memory, deadline);
                     ProbeSearch.Scoring scoring =
                             (each, charged) -> run(id, rows, each, charged, deadline);
@@ -88,6 +91,15 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
         return isShort(request)
                 ? resources.searchPool.invokeShort(memory, deadline, task)
                 : resources.searchPool.invoke(memory, deadline, task);
+    }
+
+    private void requireNotRemoved(CollectionId id, VectorScorer scorer) {
+        RemovedVectors removed = views.record(id).removedVectors();
+        if (scorer.vectors().getFirst() instanceof QueryVector.Sparse) {
+            removed.requireSparse(scorer.field());
+        } else if (scorer.field() == null) {
+            removed.requireMain();
+        }
     }
 
     private static boolean isShort(ScoreRequest request) {

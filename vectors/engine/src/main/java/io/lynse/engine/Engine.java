@@ -12,6 +12,7 @@ import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.IndexStats;
 import io.lynse.engine.indexfile.IndexDeclarations;
 import io.lynse.engine.indexfile.StoredIndexes;
+import io.lynse.engine.read.PurgeScan;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.error.LynseException;
@@ -34,6 +35,7 @@ import io.lynse.model.ValueCount;
 import io.lynse.model.ValueOrder;
 import io.lynse.model.Vectors;
 import io.lynse.model.WholeRow;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
@@ -67,6 +69,7 @@ import io.lynse.storage.log.LogSettings;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -356,6 +359,21 @@ public final class Engine implements AutoCloseable {
                         .mapToLong(info -> info.id().value())
                         .max()
                         .orElse(0);
+    }
+
+    /** Runs one step of a scan on the calling thread. Blocks. */
+    public PurgeScan.Batch findUnpurged(CollectionId id, PurgeScan scan) {
+        return dataset()
+                .views
+                .withView(
+                        id,
+                        (_, view) -> {
+                            try {
+                                return scan.next(view);
+                            } catch (IOException failure) {
+                                throw new UncheckedIOException(failure);
+                            }
+                        });
     }
 
     public Catalog catalog() {
@@ -680,7 +698,16 @@ public final class Engine implements AutoCloseable {
      */
     public String indexReport(CollectionId id) {
         boolean isComplete = !storedIndexes(id).lacksDeclared();
-        return indexProgress(id).text(isComplete ? "" : CollectionPart.LACKS_FIELD_INDEXES);
+        IndexState progress = indexProgress(id);
+        // Rows leave their graphs during a purge, so the indexes are not ready before it ends.
+        if (!RemovedVectors.unpurged(catalog().properties(id)).isEmpty())
+            progress =
+                    new IndexState(
+                            IndexState.Phase.BUILDING,
+                            progress.rows(),
+                            progress.linked(),
+                            progress.problem());
+        return progress.text(isComplete ? "" : CollectionPart.LACKS_FIELD_INDEXES);
     }
 
     /**

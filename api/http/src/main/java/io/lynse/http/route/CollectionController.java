@@ -29,6 +29,7 @@ import io.lynse.model.ExpiryRule;
 import io.lynse.model.Names;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.ReadContext;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.text.Embedder;
 
@@ -214,6 +215,11 @@ final class CollectionController {
                     if (!(value instanceof String text))
                         throw RouteContext.invalid(
                                 "properties", "the value of a property must be a string");
+                    if (key.startsWith(RemovedVectors.PROPERTY_PREFIX))
+                        throw RouteContext.invalid(
+                                "properties",
+                                "the properties lynse.removed.* are reserved; use"
+                                        + " /remove_vector_field");
                     properties.put(key, text);
                 });
         for (String option : CollectionOptions.NAMES) {

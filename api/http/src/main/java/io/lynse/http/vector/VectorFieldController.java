@@ -3,6 +3,7 @@ package io.lynse.http.vector;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.VectorFieldOperations;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.RouteContext;
@@ -11,8 +12,11 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionProperties;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
+import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
@@ -21,12 +25,13 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The routes that create and list vector fields. */
+/** The routes that create, remove and list vector fields. */
 @Controller
 final class VectorFieldController {
 
@@ -65,6 +70,38 @@ final class VectorFieldController {
         return Envelope.of(name).with("field", describe(field));
     }
 
+    @PostMapping("/remove_vector_field")
+    @RoutePolicy(
+            access = Access.ADMIN,
+            traits = {Trait.SCOPED, Trait.LEADER_ONLY})
+    @Destructive(members = {"database_name", "collection_name", "field_name", "sparse"})
+    Envelope remove(JsonObject body, Deadline deadline) {
+        CollectionName name = body.collection();
+        String field = body.text("field_name");
+        RemovedVectors removed = body.flag("sparse", false) ? sparse(field) : dense(name, field);
+        catalog.updateProperties(
+                name,
+                removed.removal().set().values(),
+                removed.hasMain() ? List.of(CollectionProperties.EMBED_FIELD) : List.of(),
+                deadline);
+        context.audit("remove_vector_field", name);
+        return Envelope.of(name).with("field_name", field);
+    }
+
+    private static RemovedVectors sparse(String name) {
+        if (EncodedAttachments.isStorableName(name)) return RemovedVectors.sparse(name);
+        throw RouteContext.invalid(
+                "field_name",
+                "field_name must have 1 to " + EncodedAttachments.NAME_BYTES_MAX + " bytes");
+    }
+
+    private RemovedVectors dense(CollectionName name, String field) {
+        if (field.equals(VectorField.DEFAULT_NAME)) return RemovedVectors.main();
+        List<VectorField> defined = fields.listVectorFields(name);
+        boolean isRetry = RemovedVectors.of(catalog.properties(name)).hasField(field);
+        return RemovedVectors.field(isRetry ? field : VectorFieldRules.find(defined, field).name());
+    }
+
     @PostMapping("/list_vector_fields")
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
     Envelope list(JsonObject body) {
@@ -83,6 +120,7 @@ final class VectorFieldController {
             described.add(describe(field));
             if (withParameters) addParameters(described.getLast(), field.parameters());
         }
+        if (RemovedVectors.of(catalog.properties(name)).hasMain()) described.removeFirst();
         return Envelope.of(name).with("fields", described);
     }
 

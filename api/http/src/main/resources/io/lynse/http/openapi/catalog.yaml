@@ -101,6 +101,11 @@ Indexes:
       description: A collection has at most 64 named fields.
       body: {<<: *collection, field_name: FieldName, dim: *dimension, metric~: {type: string, nullable: true, example: ip}, index_mode~: string|null, dtypes~: ElementType, multivector~: boolean}
       params: {field: VectorField}
+    POST /remove_vector_field:
+      summary: Remove a vector from all rows
+      description: The name `default` is the main vector. A removed name cannot be used again.
+      body: {<<: *collection, field_name: {type: string, minLength: 1, example: image}, sparse~: boolean}
+      params: {field_name: string}
     POST /list_vector_fields: {summary: List the vector fields, body: {<<: *collection, include_params~: boolean}, params: {fields: [VectorField]}}
     POST /build_vector_field_index:
       summary: Set the index mode of a vector field

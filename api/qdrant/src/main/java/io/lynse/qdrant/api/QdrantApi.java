@@ -49,6 +49,7 @@ import io.qdrant.client.grpc.Points.DeleteFieldIndexCollection;
 import io.qdrant.client.grpc.Points.DeletePayloadPoints;
 import io.qdrant.client.grpc.Points.DeletePointVectors;
 import io.qdrant.client.grpc.Points.DeletePoints;
+import io.qdrant.client.grpc.Points.DeleteVectorNameRequest;
 import io.qdrant.client.grpc.Points.DiscoverBatchPoints;
 import io.qdrant.client.grpc.Points.DiscoverPoints;
 import io.qdrant.client.grpc.Points.FacetCounts;
@@ -131,7 +132,6 @@ public final class QdrantApi {
         add("Points/SearchMatrixPairs", READ, matrix, matrices::pairs);
         add("Points/SearchMatrixOffsets", READ, matrix, matrices::offsets);
 
-        refuse("removing a vector name from a collection", "Points/DeleteVectorName");
         refuse(
                 "shard keys",
                 "Collections/CreateShardKey",
@@ -229,6 +229,12 @@ public final class QdrantApi {
                 ADMIN,
                 CreateVectorNameRequest.getDefaultInstance(),
                 changes::createVector,
+                LEADER_ONLY);
+        add(
+                "Points/DeleteVectorName",
+                ADMIN,
+                DeleteVectorNameRequest.getDefaultInstance(),
+                changes::deleteVector,
                 LEADER_ONLY);
 
         var indexes = new PayloadIndexes(backend, context, schemas);

@@ -7,6 +7,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.route.RouteContext;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionName;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.qdrant.model.Call;
@@ -25,6 +26,7 @@ import io.qdrant.client.grpc.Collections.VectorParams;
 import io.qdrant.client.grpc.Collections.VectorParamsDiff;
 import io.qdrant.client.grpc.Collections.VectorsConfigDiff;
 import io.qdrant.client.grpc.Points.CreateVectorNameRequest;
+import io.qdrant.client.grpc.Points.DeleteVectorNameRequest;
 import io.qdrant.client.grpc.Points.DenseVectorCreationConfig;
 import io.qdrant.client.grpc.Points.PointsOperationResponse;
 import io.qdrant.client.grpc.Points.SparseVectorCreationConfig;
@@ -34,7 +36,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Creates, updates and drops collections, and adds vectors to them. */
+/** Creates, updates and drops collections, and adds and removes their vectors. */
 public final class CollectionChanges {
     private final Backend backend;
     private final RouteContext context;
@@ -98,7 +100,7 @@ public final class CollectionChanges {
 
     public CollectionOperationResponse update(UpdateCollection request, Call call) {
         Schema schema = loadOwn(request.getCollectionName(), call);
-        var settings = new Settings(backend.catalog().properties(schema.name()));
+        Settings settings = settings(schema);
         var changed = new TreeMap<String, String>();
         changed.put(Settings.CONFIG, Settings.encode(Configs.updated(settings.config(), request)));
         VectorsConfigDiff vectors = request.getVectorsConfig();
@@ -117,7 +119,7 @@ public final class CollectionChanges {
                 .forEach(
                         (name, diff) ->
                                 changed.put(
-                                        Settings.SPARSE + name,
+                                        Settings.SPARSE + settings.sparseField(name),
                                         Settings.encode(
                                                 Configs.updated(
                                                         name,
@@ -136,7 +138,7 @@ public final class CollectionChanges {
             UpdateCollection request,
             Map<String, VectorParamsDiff> diffs,
             Call call) {
-        var settings = new Settings(backend.catalog().properties(schema.name()));
+        Settings settings = settings(schema);
         int formatLevel = backend.catalog().enabledFormatLevel();
         settings.dense()
                 .forEach(
@@ -216,9 +218,9 @@ public final class CollectionChanges {
             case null -> {
                 VectorField field =
                         Definitions.field(
-                                name,
+                                settings(schema).denseField(name),
                                 params,
-                                new Settings(backend.catalog().properties(schema.name())).config(),
+                                settings(schema).config(),
                                 backend.catalog().enabledFormatLevel());
                 // The property follows the field, so an interrupted request can be repeated.
                 backend.vectorFields().createVectorField(schema.name(), field, call.deadline());
@@ -244,7 +246,7 @@ public final class CollectionChanges {
         return type == Datatype.Default ? Datatype.Float32 : type;
     }
 
-    private static Map<String, String> addSparse(
+    private Map<String, String> addSparse(
             Schema schema, String name, SparseVectorCreationConfig config) {
         SparseVectorParams.Builder params = SparseVectorParams.newBuilder();
         if (config.hasModifier()) params.setModifierValue(config.getModifierValue());
@@ -252,12 +254,51 @@ public final class CollectionChanges {
             params.getIndexBuilder().setDatatypeValue(config.getDatatypeValue());
         Definitions.checkSparse(name, params.build());
         return switch (schema.vectors().get(name)) {
-            case null -> Map.of(Settings.SPARSE + name, Settings.encode(params.build()));
+            case null ->
+                    Map.of(
+                            Settings.SPARSE + settings(schema).sparseField(name),
+                            Settings.encode(params.build()));
             case VectorSpace.Sparse sparse
                     when sparse.idf() == (config.getModifier() == Modifier.Idf) ->
                     Map.of();
             case VectorSpace _ -> throw otherDefinition(name);
         };
+    }
+
+    /** Removes a vector from all points. As in Qdrant, an unknown name has no effect. */
+    public PointsOperationResponse deleteVector(DeleteVectorNameRequest request, Call call) {
+        Schema schema = loadOwn(request.getCollectionName(), call);
+        VectorSpace space = schema.vectors().get(request.getVectorName());
+        if (space == null) return Completed.RESPONSE;
+        // gRPC cannot distinguish the unnamed vector from a name that the client has omitted.
+        if (space.name().isEmpty() && schema.vectors().size() == 1)
+            throw QdrantErrors.wrongInput(
+                    "vector_name is empty; add another vector before removing the unnamed one");
+        RemovedVectors removed =
+                switch (space) {
+                    case VectorSpace.Sparse sparse -> RemovedVectors.sparse(sparse.field());
+                    case VectorSpace.Multi multi -> RemovedVectors.field(multi.field());
+                    case VectorSpace.Dense dense ->
+                            dense.field() instanceof String field
+                                    ? RemovedVectors.field(field)
+                                    : RemovedVectors.main();
+                };
+        String property =
+                space instanceof VectorSpace.Sparse sparse
+                        ? Settings.SPARSE + sparse.field()
+                        : Settings.DENSE + space.name();
+        backend.catalog()
+                .updateProperties(
+                        schema.name(),
+                        removed.removal().set().values(),
+                        List.of(property),
+                        call.deadline());
+        context.audit("remove_vector_field", schema.name());
+        return Completed.RESPONSE;
+    }
+
+    private Settings settings(Schema schema) {
+        return new Settings(backend.catalog().properties(schema.name()));
     }
 
     private Schema loadOwn(String collection, Call call) {

@@ -62,7 +62,7 @@ final class Definitions {
                     checkDense(name, params);
                     properties.put(Settings.DENSE + name, Settings.encode(params));
                     if (name.equals(main)) properties.put(Settings.MAIN, name);
-                    else fields.add(field(name, params, config, formatLevel));
+                    else fields.add(field(Settings.fieldOf(name), params, config, formatLevel));
                 });
         request.getSparseVectorsConfig()
                 .getMapMap()
@@ -104,7 +104,7 @@ final class Definitions {
             String name, VectorParams params, CollectionConfig config, int formatLevel) {
         DenseIndex index = DenseIndex.of(config, params, formatLevel);
         return new VectorField(
-                Settings.fieldOf(name),
+                name,
                 (int) params.getSize(),
                 elementType(params),
                 index.mode(),

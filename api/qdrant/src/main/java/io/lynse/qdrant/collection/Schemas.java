@@ -145,7 +145,7 @@ public final class Schemas {
         settings.dense()
                 .forEach(
                         (vector, params) -> {
-                            VectorField field = fields.get(Settings.fieldOf(vector));
+                            VectorField field = fields.get(settings.denseField(vector));
                             if (vector.equals(settings.main())) {
                                 vectors.put(
                                         vector,
@@ -165,7 +165,9 @@ public final class Schemas {
                                 vectors.put(
                                         vector,
                                         new VectorSpace.Sparse(
-                                                vector, params.getModifier() == Modifier.Idf)));
+                                                vector,
+                                                settings.sparseField(vector),
+                                                params.getModifier() == Modifier.Idf)));
         return new Schema(name, info.dimension(), vectors, settings.payloadIndexes(), false);
     }
 
@@ -184,6 +186,7 @@ public final class Schemas {
         for (VectorField field : backend.vectorFields().listVectorFields(name)) {
             vectors.put(field.name(), space(field.name(), field, datatype(field.elementType())));
         }
+        if (settings.removed().hasMain()) vectors.remove("");
         return new Schema(name, info.dimension(), vectors, settings.payloadIndexes(), true);
     }
 

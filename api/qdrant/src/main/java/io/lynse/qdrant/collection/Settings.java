@@ -7,6 +7,7 @@ import com.google.protobuf.Parser;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.IndexProperties;
+import io.lynse.model.attachment.RemovedVectors;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
@@ -30,9 +31,12 @@ import java.util.regex.Pattern;
  * qdrant.config        CollectionConfig, without the vectors
  * qdrant.main          the name of the dense vector that is the main vector, as plain text
  * qdrant.dense.NAME    VectorParams
- * qdrant.sparse.NAME   SparseVectorParams
+ * qdrant.sparse.FIELD  SparseVectorParams
  * qdrant.index.PATH    PayloadSchemaInfo
  * </pre>
+ *
+ * The engine never reuses the name of a removed vector. A vector that is added again therefore gets
+ * the first numbered field that is not removed.
  */
 record Settings(SortedMap<String, String> properties) {
     static final String CONFIG = "qdrant.config";
@@ -41,6 +45,7 @@ record Settings(SortedMap<String, String> properties) {
     static final String SPARSE = IndexProperties.QDRANT_SPARSE;
     static final String INDEX = IndexProperties.QDRANT_INDEX;
 
+    private static final String SPARSE_SUFFIX = "~lynse-";
     private static final Pattern PLAIN_FIELD = Pattern.compile("(?!default$|hex-)[A-Za-z0-9_-]+");
 
     /** Returns whether the collection was created through the native API. */
@@ -56,7 +61,7 @@ record Settings(SortedMap<String, String> properties) {
     }
 
     @Nullable String main() {
-        return properties.get(MAIN);
+        return removed().hasMain() ? null : properties.get(MAIN);
     }
 
     SortedMap<String, VectorParams> dense() {
@@ -64,18 +69,55 @@ record Settings(SortedMap<String, String> properties) {
     }
 
     SortedMap<String, SparseVectorParams> sparse() {
-        return all(SPARSE, SparseVectorParams.parser());
+        RemovedVectors removed = removed();
+        var byName = new TreeMap<String, SparseVectorParams>();
+        all(SPARSE, SparseVectorParams.parser())
+                .forEach(
+                        (field, params) -> {
+                            if (!removed.hasSparse(field)) byName.put(sparseName(field), params);
+                        });
+        return byName;
+    }
+
+    RemovedVectors removed() {
+        return RemovedVectors.of(properties);
+    }
+
+    /** Returns the field that a dense vector or a multivector has, or would get. */
+    String denseField(String name) {
+        RemovedVectors removed = removed();
+        String field = fieldOf(name);
+        for (int number = 2; removed.hasField(field); number++) field = hex(name) + "-" + number;
+        return field;
+    }
+
+    /** Returns the stored name that a sparse vector has, or would get. */
+    String sparseField(String name) {
+        RemovedVectors removed = removed();
+        String field = name;
+        for (int number = 2; removed.hasSparse(field); number++)
+            field = name + SPARSE_SUFFIX + number;
+        return field;
+    }
+
+    private String sparseName(String field) {
+        int end = field.lastIndexOf(SPARSE_SUFFIX);
+        return end > 0 && sparseField(field.substring(0, end)).equals(field)
+                ? field.substring(0, end)
+                : field;
     }
 
     SortedMap<String, PayloadSchemaInfo> payloadIndexes() {
         return all(INDEX, PayloadSchemaInfo.parser());
     }
 
-    /** Returns the vector field for a name. Qdrant allows names that a field cannot have. */
+    /** Returns the first vector field for a name. Qdrant allows names that a field cannot have. */
     static String fieldOf(String vectorName) {
-        return PLAIN_FIELD.matcher(vectorName).matches()
-                ? vectorName
-                : "hex-" + HexFormat.of().formatHex(vectorName.getBytes(StandardCharsets.UTF_8));
+        return PLAIN_FIELD.matcher(vectorName).matches() ? vectorName : hex(vectorName);
+    }
+
+    private static String hex(String vectorName) {
+        return "hex-" + HexFormat.of().formatHex(vectorName.getBytes(StandardCharsets.UTF_8));
     }
 
     static String encode(Message value) {

@@ -288,7 +288,7 @@ public final class FilterTranslator {
             case VectorSpace.Multi multi ->
                     FilterTerm.call(TypedOperator.HAS_VECTOR, Operand.of(multi.field()));
             case VectorSpace.Sparse sparse ->
-                    FilterTerm.call(TypedOperator.HAS_SPARSE, Operand.of(sparse.name()));
+                    FilterTerm.call(TypedOperator.HAS_SPARSE, Operand.of(sparse.field()));
         };
     }
 

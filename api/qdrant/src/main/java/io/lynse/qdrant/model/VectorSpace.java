@@ -83,8 +83,16 @@ public sealed interface VectorSpace {
         }
     }
 
-    /** A sparse vector. The engine stores it under the same name. */
-    record Sparse(String name, boolean idf) implements VectorSpace {
+    /**
+     * A sparse vector.
+     *
+     * @param field the name under which the engine stores it
+     */
+    record Sparse(String name, String field, boolean idf) implements VectorSpace {
+        public Sparse(String name, boolean idf) {
+            this(name, name, idf);
+        }
+
         @Override
         public boolean higherIsBetter() {
             return true;

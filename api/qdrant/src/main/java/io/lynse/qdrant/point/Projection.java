@@ -127,7 +127,7 @@ public final class Projection {
                 Vectors values = row.attachments().multivector(multi.field());
                 if (values != null) found.put(space.name(), output(values));
             } else {
-                SparseVector values = sparse.get(space.name());
+                SparseVector values = sparse.get(((VectorSpace.Sparse) space).field());
                 if (values != null) found.put(space.name(), output(values));
             }
         }

@@ -44,7 +44,8 @@ final class VectorEdits {
         }
         VectorSpace space = schema.vector(name);
         switch (VectorData.of(field, vector, space)) {
-            case VectorData.Sparse(SparseVector values) -> sparse.put(name, values);
+            case VectorData.Sparse(SparseVector values) ->
+                    sparse.put(((VectorSpace.Sparse) space).field(), values);
             case VectorData.Multi(Vectors values) -> {
                 String target = ((VectorSpace.Multi) space).field();
                 named.put(
@@ -97,7 +98,7 @@ final class VectorEdits {
         var sparseNames = new ArrayList<String>();
         for (String name : new LinkedHashSet<>(names)) {
             switch (schema.vector(name)) {
-                case VectorSpace.Sparse _ -> sparseNames.add(name);
+                case VectorSpace.Sparse stored -> sparseNames.add(stored.field());
                 case VectorSpace.Multi multi -> fields.add(multi.field());
                 case VectorSpace.Dense dense -> {
                     if (dense.field() == null) removeMain = true;

@@ -119,7 +119,7 @@ public final class Matrices {
                     new Space(Space.Kind.DENSE, dense.field(), Scorers.metric(space));
             case VectorSpace.Multi multi ->
                     new Space(Space.Kind.MULTI, multi.field(), Scorers.metric(space));
-            case VectorSpace.Sparse(String name, boolean idf) ->
+            case VectorSpace.Sparse(_, String name, boolean idf) ->
                     new Space(
                             idf ? Space.Kind.SPARSE_IDF : Space.Kind.SPARSE,
                             name,

@@ -26,7 +26,7 @@ final class Scorers {
                 switch (space) {
                     case VectorSpace.Dense dense -> dense.field();
                     case VectorSpace.Multi multi -> multi.field();
-                    case VectorSpace.Sparse sparse -> sparse.name();
+                    case VectorSpace.Sparse sparse -> sparse.field();
                 };
         return new VectorScorer(
                 field, metric(space), vectors.stream().map(Scorers::toQuery).toList(), objective);
@@ -117,7 +117,7 @@ final class Scorers {
                 yield values == null ? null : new VectorData.Multi(values);
             }
             case VectorSpace.Sparse sparse -> {
-                SparseVector values = row.attachments().namedSparse(sparse.name());
+                SparseVector values = row.attachments().namedSparse(sparse.field());
                 yield values == null ? null : new VectorData.Sparse(values);
             }
         };

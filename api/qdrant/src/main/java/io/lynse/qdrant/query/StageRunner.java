@@ -223,7 +223,7 @@ final class StageRunner {
                                             ((VectorData.Dense) query.vector()).values(), options));
                     case VectorSpace.Multi _ ->
                             throw new IllegalArgumentException("MaxSim needs a scorer");
-                    case VectorSpace.Sparse(String name, boolean idf) ->
+                    case VectorSpace.Sparse(_, String name, boolean idf) ->
                             backend.vectorFields()
                                     .searchSparse(
                                             schema.name(),
@@ -348,7 +348,8 @@ final class StageRunner {
     }
 
     private VectorData weigh(VectorData vector, VectorSpace space, @Nullable Condition corpus) {
-        if (!(space instanceof VectorSpace.Sparse(String name, boolean idf) && idf)) return vector;
+        if (!(space instanceof VectorSpace.Sparse(_, String name, boolean idf) && idf))
+            return vector;
         return new VectorData.Sparse(
                 backend.vectorFields()
                         .weighSparse(

@@ -34,6 +34,7 @@ public final class RestRoute {
                     "qdrant.Points/Delete",
                     "qdrant.Points/UpdateVectors",
                     "qdrant.Points/DeleteVectors",
+                    "qdrant.Points/DeleteVectorName",
                     "qdrant.Points/SetPayload",
                     "qdrant.Points/OverwritePayload",
                     "qdrant.Points/DeletePayload",

@@ -58,7 +58,7 @@ public final class EncodedAttachments {
     private static final int MULTIVECTOR_PAYLOAD_BYTES = 2 * Integer.BYTES;
     private static final int ABSENT = -1;
     private static final int HEADER_BYTES = 7;
-    private static final int NAME_BYTES_MAX = 0xFFFF;
+    public static final int NAME_BYTES_MAX = 0xFFFF;
     private static final int COMPONENT_BYTES = Integer.BYTES + Float.BYTES;
     private static final byte[] NO_NAME = new byte[0];
 

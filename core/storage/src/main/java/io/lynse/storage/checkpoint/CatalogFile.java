@@ -35,7 +35,8 @@ import java.util.function.Function;
  * <pre>
  * byte size
  *    0    8  "LYNSECAT"
- *    8    4  format version: 8 if a hidden collection was ever created,
+ *    8    4  format version: 9 if a vector was ever removed,
+ *            else 8 if a hidden collection was ever created,
  *            else 7 if the access of a generation was ever set,
  *            else 6 if an entry of format level 7 was applied,
  *            else 5 if it has retention rules or saved objects,
@@ -90,6 +91,8 @@ public final class CatalogFile {
     private static final int VERSION_WITH_GENERATIONS = 7;
     // A build without hidden collections would take their names for corruption.
     private static final int VERSION_WITH_HIDDEN_COLLECTIONS = 8;
+    // A build without removed vectors would take their segments for corruption.
+    private static final int VERSION_WITH_REMOVED_VECTORS = 9;
     private static final int HEADER_BYTES = 16;
 
     private final Path file;
@@ -181,14 +184,14 @@ public final class CatalogFile {
         ByteBuffer header =
                 ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
-        if (version < VERSION || version > VERSION_WITH_HIDDEN_COLLECTIONS) {
+        if (version < VERSION || version > VERSION_WITH_REMOVED_VECTORS) {
             throw new StorageOpenException(
                     "the catalog "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports version "
-                            + VERSION_WITH_HIDDEN_COLLECTIONS
+                            + VERSION_WITH_REMOVED_VECTORS
                             + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
@@ -221,6 +224,7 @@ public final class CatalogFile {
 
     /** Returns the oldest version that can represent the content. */
     private static int versionOf(CatalogState state) {
+        if (state.getUsesRemovedVectors()) return VERSION_WITH_REMOVED_VECTORS;
         if (state.getUsesHiddenCollections()) return VERSION_WITH_HIDDEN_COLLECTIONS;
         if (state.getUsesGenerations()) return VERSION_WITH_GENERATIONS;
         if (state.getUsesScorers()) return VERSION_WITH_SCORERS;

@@ -99,6 +99,7 @@ class DeletionsIT {
             /update ~, 'ids': [1], 'overwrite': {}
             /add_named_vectors ~, 'field_name': 'image', 'ids': [1], 'vectors': [[9]]
             /add_sparse_vectors ~, 'ids': [1], 'vectors': [{'indices': [1], 'values': [1]}]
+            /remove_vector_field ~, 'field_name': 'default'
             /delete_blob ~, 'key': 'model'
             /drop_collection ~
             /restore_collection ~, 'snapshot_path': 'old', 'overwrite': true
@@ -287,7 +288,10 @@ class DeletionsIT {
                         .filter(each -> ("qdrant." + name).equals(each.operation()))
                         .findFirst()
                         .orElseThrow();
-        String target = route.toString().replace("{collection_name}", "points");
+        String target =
+                route.toString()
+                        .replace("{collection_name}", "points")
+                        .replace("{vector_name}", "v");
         assertRefusesUnknownParts(qdrant, target, name);
 
         // Without the unknown field, the missing collection would be the error.

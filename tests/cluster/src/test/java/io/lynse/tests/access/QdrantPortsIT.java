@@ -298,7 +298,7 @@ class QdrantPortsIT {
 
     @Test
     void restErrorsOfCollectionsHaveQdrantsStatus() throws IOException {
-        assertError(400, send(rest, ADMIN, "DELETE", "/collections/items/vectors/a", ""));
+        assertError(404, send(rest, ADMIN, "DELETE", "/collections/missing/vectors/a", ""));
         assertError(422, send(rest, READ, "GET", "/collections/" + "n".repeat(256), ""));
         String alias =
                 """

@@ -9,6 +9,7 @@ import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
 import io.lynse.model.CollectionProperties;
+import io.lynse.model.attachment.RemovedVectors;
 
 import tools.jackson.databind.JsonNode;
 
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -62,6 +64,7 @@ final class CollectionCopy {
         for (Map.Entry<String, JsonNode> property : from.config().path(PROPERTIES).properties()) {
             // The destination sets its own hold when it first expires rows.
             if (property.getKey().equals(CollectionProperties.EXPIRY_HOLD)) continue;
+            if (property.getKey().startsWith(RemovedVectors.PROPERTY_PREFIX)) continue;
             JsonNode other = existing.get(property.getKey());
             if (other == null) {
                 missing.put(property.getKey(), property.getValue());
@@ -91,6 +94,7 @@ final class CollectionCopy {
         JsonNode stats = from.stats();
         long total = stats.path("n_live").asLong();
         Map<String, JsonNode> fields = from.vectorFields();
+        copyRemovals();
         createFields(fields);
         try (var present = new HashCounts()) {
             // A row that was deleted in the destination stays deleted, unless it was compacted.
@@ -151,6 +155,42 @@ final class CollectionCopy {
                                         missing.getOrDefault(kind, 0L),
                                         0)));
         return comparisons;
+    }
+
+    /** A copy never deletes data, so only a destination without rows gets the removals. */
+    private void copyRemovals() {
+        RemovedVectors missing = removedVectors(from).minus(removedVectors(to));
+        if (missing.isEmpty()) return;
+        JsonNode stats = to.stats();
+        if (stats.path("n_live").asLong() + stats.path("n_tombstoned").asLong() > 0) {
+            listener.onWarning(
+                    name,
+                    "the destination has rows, so it keeps the removed vectors " + missing.keys());
+            return;
+        }
+        if (missing.hasMain()) removeVector(MAIN_VECTOR, false);
+        missing.sparseNames().forEach(sparse -> removeVector(sparse, true));
+        for (String field : missing.fields()) {
+            // Only a field that exists can be removed.
+            if (!to.vectorFields().containsKey(field))
+                destination.call(
+                        "/create_vector_field", body(Map.of("field_name", field, "dim", 1)));
+            removeVector(field, false);
+        }
+    }
+
+    private void removeVector(String field, boolean sparse) {
+        destination.call(
+                "/remove_vector_field", body(Map.of("field_name", field, "sparse", sparse)));
+    }
+
+    private static RemovedVectors removedVectors(CollectionReader collection) {
+        var properties = new TreeMap<String, String>();
+        collection
+                .config()
+                .path(PROPERTIES)
+                .forEachEntry((key, value) -> properties.put(key, value.asString()));
+        return RemovedVectors.of(properties);
     }
 
     private void createFields(Map<String, JsonNode> fields) {

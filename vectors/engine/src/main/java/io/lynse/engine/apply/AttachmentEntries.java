@@ -11,20 +11,25 @@ import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.AttachmentRules;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.BlobLimits;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.WriteId;
+import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AttachVectors;
+import io.lynse.wire.v1.ChangeProperties;
 import io.lynse.wire.v1.DefineVectorField;
 import io.lynse.wire.v1.DeleteBlob;
 import io.lynse.wire.v1.DeleteMatching;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.PurgeVectors;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 
 /**
  * Decodes and validates the payloads of {@link VectorOperation.AttachmentLevel} entries. {@link
@@ -79,6 +84,22 @@ final class AttachmentEntries {
                 new VectorOperation.DefineVectorField(
                         visibleId(define.getCollectionId()), field, define.getReplaceIndex()),
                 define.getWriteId());
+    }
+
+    static DecodedEntry removeVectors(ByteBuffer payload) throws IOException {
+        var change = ChangeProperties.parseFrom(payload.duplicate());
+        return DecodedEntry.anonymous(
+                new VectorOperation.RemoveVectors(
+                        visibleId(change.getCollectionId()), DefinitionWire.change(change)));
+    }
+
+    static DecodedEntry purgeVectors(ByteBuffer payload) throws IOException {
+        var purge = PurgeVectors.parseFrom(payload.duplicate());
+        return DecodedEntry.anonymous(
+                new VectorOperation.PurgeVectors(
+                        visibleId(purge.getCollectionId()),
+                        Wire.ids(purge.getIds()),
+                        new RemovedVectors(Set.copyOf(purge.getRemovedVectorsList()))));
     }
 
     static DecodedEntry writeBlob(ByteBuffer payload) throws IOException {

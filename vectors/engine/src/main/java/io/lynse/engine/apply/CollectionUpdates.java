@@ -22,6 +22,7 @@ import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.change.RowChange;
@@ -79,6 +80,7 @@ public final class CollectionUpdates {
                     VectorOperation.MarkRows _,
                     VectorOperation.ChangeRows _,
                     VectorOperation.Compact _,
+                    VectorOperation.PurgeVectors _,
                     VectorOperation.AttachVectors _,
                     VectorOperation.DeleteMatching _,
                     VectorOperation.ChangeSavedObject _,
@@ -98,6 +100,7 @@ public final class CollectionUpdates {
                     VectorOperation.ChangeAliases _,
                     VectorOperation.DefineCollection _,
                     VectorOperation.ChangeProperties _,
+                    VectorOperation.RemoveVectors _,
                     VectorOperation.DefineVectorField _,
                     VectorOperation.SetAccess _,
                     VectorOperation.SwitchCollection _,
@@ -117,6 +120,8 @@ public final class CollectionUpdates {
         if (entry.formatLevel() >= FormatLevel.RESHARDING) catalog = catalog.withGenerationsUsed();
         if (entry.formatLevel() >= FormatLevel.ATOMIC_LOADS)
             catalog = catalog.withHiddenCollectionsUsed();
+        if (entry.formatLevel() >= FormatLevel.VECTOR_STORAGE)
+            catalog = catalog.withRemovedVectorsUsed();
         CollectionId target = entry.targetCollection();
         CollectionRecord record =
                 target == null ? null : catalog.record(BlobCompanion.ownerOf(target));
@@ -143,6 +148,7 @@ public final class CollectionUpdates {
                 switch (entry) {
                     case VectorOperation.WriteRows _ -> ((RowsWritten) result).ids();
                     case VectorOperation.ChangeRows rows -> rows.change().ids();
+                    case VectorOperation.PurgeVectors purge -> purge.ids();
                     case VectorOperation.MarkRows rows -> rows.ids();
                     case VectorOperation.AttachVectors attach -> attach.batch().ids();
                     case VectorOperation.DeleteMatching delete -> delete.ids();
@@ -173,6 +179,8 @@ public final class CollectionUpdates {
                     yield new RowsMarked();
                 }
                 case VectorOperation.Compact(var id) -> compact(lsn, id);
+                case VectorOperation.RemoveVectors remove -> removeVectors(remove);
+                case VectorOperation.PurgeVectors purge -> purgeVectors(lsn, purge);
                 case VectorOperation.SetAccess set -> setAccess(lsn, set);
                 case VectorOperation.CopyRows copy -> copyRows(lsn, copy);
                 case VectorOperation.CopyBlobs copy -> copyBlobs(lsn, copy);
@@ -270,6 +278,22 @@ public final class CollectionUpdates {
         }
     }
 
+    private Result removeVectors(VectorOperation.RemoveVectors remove) {
+        CollectionRecord record = record(remove.id());
+        CollectionRecord changed =
+                record.withProperties(remove.change().applyTo(record.properties()))
+                        .withoutRemovedVectors();
+        catalog = catalog.with(changed);
+        collections.onVectorsRemoved(changed);
+        return new DatabaseChanged();
+    }
+
+    private Result purgeVectors(Lsn lsn, VectorOperation.PurgeVectors purge) {
+        Collection collection = collections.get(purge.id());
+        if (!collection.hasApplied(lsn)) collection.purge(lsn, purge.ids(), purge.removed());
+        return new RowsChanged(purge.ids().size());
+    }
+
     private Result setAccess(Lsn lsn, VectorOperation.SetAccess set) {
         VectorOperation.CreateCollection create = set.create();
         if (create != null && catalog.record(set.id()) == null) {
@@ -333,6 +357,8 @@ public final class CollectionUpdates {
     private Result defineVectorField(VectorOperation.DefineVectorField define) {
         CollectionRecord record = record(define.id());
         VectorField field = define.field();
+        if (record.removedVectors().hasField(field.name()))
+            return new Rejected(RemovedVectors.removedField(field.name()));
         VectorField existing = record.vectorField(field.name());
         if (existing == null && record.vectorFields().size() >= VectorField.FIELDS_MAX) {
             throw invalid(
@@ -536,6 +562,7 @@ public final class CollectionUpdates {
         VectorOperation.IndexChange index = update.index();
         if (index != null) {
             IndexMode mode = index.mode();
+            record.removedVectors().requireIndexable(mode);
             if (mode != null
                     && mode.approximate()
                     && !index.evenIfEmpty()

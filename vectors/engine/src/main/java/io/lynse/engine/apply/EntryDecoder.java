@@ -199,6 +199,8 @@ public final class EntryDecoder {
                     AttachmentEntries.deleteMatching(type, payload);
             case DEFINE_VECTOR_FIELD, DEFINE_VECTOR_FIELD_V2 ->
                     AttachmentEntries.defineVectorField(payload);
+            case REMOVE_VECTORS -> AttachmentEntries.removeVectors(payload);
+            case PURGE_VECTORS -> AttachmentEntries.purgeVectors(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
             case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);
             case SWITCH_COLLECTION -> GenerationEntries.switchCollection(payload);

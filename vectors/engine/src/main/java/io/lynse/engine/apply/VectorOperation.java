@@ -17,6 +17,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.RowBatch;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.change.RowChange;
@@ -61,6 +62,13 @@ public sealed interface VectorOperation extends Operation {
             implements AttachmentLevel {}
 
     record ChangeProperties(CollectionId id, PropertyChange change) implements VectorOperation {}
+
+    /** Changes properties, among which are those of {@link RemovedVectors}. Changes no row. */
+    record RemoveVectors(CollectionId id, PropertyChange change) implements VectorOperation {}
+
+    /** Rewrites rows without some vectors. */
+    record PurgeVectors(CollectionId id, Ids ids, RemovedVectors removed)
+            implements VectorOperation {}
 
     record DropCollection(CollectionId id) implements VectorOperation {}
 
@@ -186,6 +194,7 @@ public sealed interface VectorOperation extends Operation {
             case DefineVectorField define -> define.field().formatLevel();
             case SetAccess _, CopyRows _, CopyBlobs _ -> FormatLevel.RESHARDING;
             case SwitchCollection _, AbandonLoad _ -> FormatLevel.ATOMIC_LOADS;
+            case RemoveVectors _, PurgeVectors _ -> FormatLevel.VECTOR_STORAGE;
             default -> FormatLevel.VECTORS;
         };
     }
@@ -201,6 +210,7 @@ public sealed interface VectorOperation extends Operation {
             case WriteRows rows -> rows.id();
             case MarkRows rows -> rows.id();
             case ChangeRows rows -> rows.id();
+            case PurgeVectors purge -> purge.id();
             case Compact compact -> compact.id();
             case AttachVectors attach -> attach.id();
             case DeleteMatching delete -> delete.id();
@@ -221,11 +231,12 @@ public sealed interface VectorOperation extends Operation {
             case UpdateCollection update -> update.index() != null && update.index().mode() != null;
             case ChangeAliases _, DefineCollection _, ChangeProperties _ -> true;
             case ChangeSavedObject saved -> saved.change().value().hasRemaining();
-            case CopyRows _, CopyBlobs _ -> true;
+            case CopyRows _, CopyBlobs _, PurgeVectors _ -> true;
             // A sealed collection must be able to open again while the disk is full.
             case SetAccess set ->
                     set.create() != null && set.access().mode() == CollectionAccess.Mode.RECEIVING;
             // These entries free space, immediately or later.
+            case RemoveVectors _ -> false;
             case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
             case DeleteMatching _, DeleteBlob _, SwitchCollection _, AbandonLoad _ -> false;
             // A claim precedes a write, which is checked separately.

@@ -32,6 +32,7 @@ public final class CatalogCodec {
         out.setUsesRowChanges(catalog.usesRowChanges());
         out.setUsesScorers(catalog.usesScorers());
         out.setUsesGenerations(catalog.usesGenerations());
+        out.setUsesRemovedVectors(catalog.usesRemovedVectors());
         out.setUsesHiddenCollections(catalog.usesHiddenCollections());
         for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
@@ -98,6 +99,7 @@ public final class CatalogCodec {
                         state.getNextCollectionId(),
                         skipped);
         if (savedObjectsAfter != null) image = image.withSavedObjectsAfter(savedObjectsAfter);
+        if (state.getUsesRemovedVectors()) return image.withRemovedVectorsUsed();
         if (state.getUsesHiddenCollections()) return image.withHiddenCollectionsUsed();
         if (state.getUsesGenerations()) return image.withGenerationsUsed();
         if (state.getUsesScorers()) return image.withScorersUsed();

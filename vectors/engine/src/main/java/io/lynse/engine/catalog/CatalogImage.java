@@ -304,6 +304,17 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return withLevel(FormatLevel.RESHARDING);
     }
 
+    boolean usesRemovedVectors() {
+        return formatLevel >= FormatLevel.VECTOR_STORAGE;
+    }
+
+    /**
+     * Returns an image whose file is refused by a release without that level. This is permanent.
+     */
+    public CatalogImage withRemovedVectorsUsed() {
+        return withLevel(FormatLevel.VECTOR_STORAGE);
+    }
+
     boolean usesHiddenCollections() {
         return formatLevel >= FormatLevel.ATOMIC_LOADS;
     }

@@ -3,6 +3,7 @@ package io.lynse.engine.catalog;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.ElementType;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
@@ -201,6 +202,27 @@ public record CollectionRecord(
                 aliases,
                 changed,
                 access);
+    }
+
+    public RemovedVectors removedVectors() {
+        return RemovedVectors.of(properties);
+    }
+
+    /** Drops the definitions and indexes of the {@link #removedVectors}. */
+    public CollectionRecord withoutRemovedVectors() {
+        RemovedVectors removed = removedVectors();
+        var rest =
+                new CollectionRecord(
+                        info,
+                        indexParameters,
+                        created,
+                        dimensionFixed,
+                        removed.remaining(vectorFields),
+                        blobsAfter,
+                        aliases,
+                        properties,
+                        access);
+        return removed.hasMain() ? rest.withIndex(IndexMode.DEFAULT, IndexParameters.NONE) : rest;
     }
 
     public CollectionRecord withAccess(CollectionAccess changed) {

@@ -22,6 +22,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.copy.UsedIds;
@@ -412,6 +413,23 @@ public final class Collection implements AutoCloseable {
      */
     public void copy(Lsn lsn, CopiedRows copies, UsedIds used) {
         state.copy(lsn, copies, used);
+    }
+
+    /**
+     * Rewrites rows without some vectors. Each row keeps its order stamp and its tombstone. Unknown
+     * ids are ignored.
+     *
+     * @throws CollectionUnavailableException if the collection is or becomes unavailable
+     */
+    public void purge(Lsn lsn, Ids ids, RemovedVectors removed) {
+        state.purge(lsn, ids, removed.rowChanges());
+    }
+
+    /**
+     * Makes new segments use no space for rows without a main vector. They cannot have its graph.
+     */
+    void omitZeroVectors() {
+        ((CollectionCodec) files.writer().getConfig().getCodec()).omitZeroVectors();
     }
 
     /**

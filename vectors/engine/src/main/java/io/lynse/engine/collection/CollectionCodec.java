@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.index.NonZeroVectorsFormat;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.VectorsFormat;
@@ -15,10 +16,16 @@ import org.apache.lucene.codecs.lucene104.Lucene104Codec;
  */
 final class CollectionCodec extends Lucene104Codec {
 
-    private final KnnVectorsFormat vectors;
+    private final ElementType elements;
+    private volatile KnnVectorsFormat vectors;
 
     CollectionCodec(ElementType elements, GraphBuilds builds, GraphBuildCounter buildCounter) {
+        this.elements = elements;
         vectors = VectorsFormat.forWriting(elements, builds, buildCounter);
+    }
+
+    void omitZeroVectors() {
+        vectors = new NonZeroVectorsFormat(elements);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.lynse.model.attachment.AttachmentRules;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangeRules;
+import io.lynse.model.change.VectorChanges;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.copy.UsedIds;
 import io.lynse.storage.dataset.CollectionUnavailableException;
@@ -228,6 +229,24 @@ final class CollectionState implements FlushCycle.Owner {
                         rows.copy(copies);
                     }
                     rows.inherit(used);
+                    return true;
+                });
+    }
+
+    /** See {@link Collection#purge}. */
+    void purge(Lsn lsn, Ids ids, VectorChanges removal) {
+        long bytes = Memtable.estimateBytes(ids.size(), view.dimension(), elementType, 0);
+        flushScheduler.budget().awaitCapacity(bytes);
+        apply(
+                lsn,
+                () -> {
+                    RowTable rows = table;
+                    if (rows == null) return false;
+                    if (bypassesMemtable(bytes, rows.contentBytes(ids))) {
+                        segmentWriter.purgeThrough(flushAll(rows), ids, removal);
+                    } else {
+                        rows.purge(ids, removal);
+                    }
                     return true;
                 });
     }

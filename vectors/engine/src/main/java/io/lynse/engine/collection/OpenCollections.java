@@ -11,6 +11,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.Shortage;
 import io.lynse.model.CollectionId;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
@@ -116,6 +117,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      */
     private synchronized void add(CollectionRecord record, Collection collection) {
         collection.storedIndexes().declare(declarations.keys(record));
+        if (record.removedVectors().hasMain()) collection.omitZeroVectors();
         declaringRecords.put(record.info().id(), record);
         open.put(record.info().id(), collection);
     }
@@ -124,6 +126,16 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public synchronized void declareIndexes(CollectionRecord record) {
         declaringRecords.put(record.info().id(), record);
         declareAgain(record.info().id());
+    }
+
+    /** Releases the indexes of removed vectors, or their files once the rows are purged. */
+    public void onVectorsRemoved(CollectionRecord record) {
+        if (RemovedVectors.unpurged(record.properties()).isEmpty())
+            indexScheduler.requestCheckpoint();
+        declareIndexes(record);
+        requestIndex(record);
+        Collection found = open.get(record.info().id());
+        if (found != null && record.removedVectors().hasMain()) found.omitZeroVectors();
     }
 
     private synchronized void declareAgain(CollectionId id) {

@@ -476,6 +476,45 @@ final class RowTable {
         active.copyIn(slot, vector, fields, attached, /* deleted= */ false);
     }
 
+    /** Returns the size of the stored fields and attachments of some rows. */
+    long contentBytes(Ids ids) throws IOException {
+        long bytes = 0;
+        for (int row = 0; row < ids.size(); row++) {
+            RowLocation found = locate(ids, row);
+            if (found != null)
+                bytes += found.attachments().completeLength() + found.fields().length;
+        }
+        return bytes;
+    }
+
+    /** See {@link Collection#purge}. */
+    void purge(Ids ids, VectorChanges removal) throws IOException {
+        for (int row = 0; row < ids.size(); row++) purgeRow(ids, row, removal);
+    }
+
+    /** Like {@link #purge}, but writes directly to Lucene as {@link #writeThrough} does. */
+    void purgeThrough(Ids ids, VectorChanges removal, long partBytes, Sink sink)
+            throws IOException {
+        writeInParts(ids.size(), row -> purgeRow(ids, row, removal), partBytes, sink);
+    }
+
+    private void purgeRow(Ids ids, int row, VectorChanges removal) throws IOException {
+        RowLocation before = locate(ids, row);
+        if (before == null) return;
+        float[] vector = before.verifiedVector(); // see patchRow
+        if (removal.removeMain()) vector = new float[dimension];
+        byte[] fields = before.fields();
+        EncodedAttachments attached = removal.applyTo(before.copyAttachments(removal::keeps));
+        mayHoldAttachments |= !attached.isEmpty();
+        int slot = active.find(ids, row);
+        if (slot == MemtableSnapshot.ABSENT) {
+            LowerVersion lower = Objects.requireNonNull(findBelow(ids, row));
+            active.copyIn(openSlot(ids, row, lower), vector, fields, attached, lower.tombstoned);
+        } else {
+            active.copyIn(slot, vector, fields, attached, active.isDeleted(slot));
+        }
+    }
+
     private static VectorChanges changesOf(List<VectorChanges> perRow, int row) {
         return perRow.isEmpty() ? VectorChanges.NONE : perRow.get(row);
     }

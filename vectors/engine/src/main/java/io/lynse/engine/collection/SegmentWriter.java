@@ -12,6 +12,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.change.VectorChanges;
 
 import org.apache.lucene.index.Term;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,12 @@ final class SegmentWriter {
     void attachThrough(RowTable rows, AttachmentBatch batch, ElementType stored)
             throws IOException {
         rows.attachThrough(batch, stored, thresholds.bytes(), sink(rows));
+        reopen(rows);
+    }
+
+    /** Like {@link #writeThrough}, for a purge. */
+    void purgeThrough(RowTable rows, Ids ids, VectorChanges removal) throws IOException {
+        rows.purgeThrough(ids, removal, thresholds.bytes(), sink(rows));
         reopen(rows);
     }
 

@@ -67,6 +67,7 @@ final class CatalogGroup {
             case CatalogRepair.Drop(CollectionId dropped) -> collections.remove(dropped);
             case CatalogRepair.SetAccess _,
                     CatalogRepair.SetIndex _,
+                    CatalogRepair.RemoveVectors _,
                     CatalogRepair.DefineVectorField _,
                     CatalogRepair.SetDescription _ -> {}
         }
