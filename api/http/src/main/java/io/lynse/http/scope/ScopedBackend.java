@@ -37,7 +37,7 @@ import java.util.Set;
  */
 public final class ScopedBackend {
     private static final Set<String> WITHOUT_DATA =
-            Set.of("refresh", "requirePropertySupport", "requireFormatLevel");
+            Set.of("refresh", "requirePropertySupport", "requireFormatLevel", "enabledFormatLevel");
 
     private ScopedBackend() {}
 
