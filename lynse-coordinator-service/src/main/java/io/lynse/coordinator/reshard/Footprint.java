@@ -20,7 +20,8 @@ final class Footprint {
     private static final int DISK_FACTOR = 2;
 
     private static final int DEFAULT_M = 16;
-    private static final int UPPER_LEVEL_BYTES = 15;
+    private static final int GRAPH_HEAP_BYTES = 1;
+    private static final int SIGN_DIMENSION_MIN = 256;
 
     private Footprint() {}
 
@@ -36,27 +37,34 @@ final class Footprint {
         var bytes = new EnumMap<Resource, Long>(Resource.class);
         bytes.put(Resource.DISK, DISK_FACTOR * Math.max(storedBytes, vectorBytes));
         IndexMode mode = collection.indexMode();
-        long codeBytesPerRow = 0;
-        if (mode != null && mode.usesGraph()) {
-            long codes = hasGraphCodes(mode) ? Math.ceilDiv(dimension, 64) * 64L + 32 : 0;
-            long links = linkBytes(OutgoingEntry.indexParameters(collection, mode));
-            bytes.put(Resource.GRAPH_MEMORY, rows * (codes + links));
-            bytes.put(Resource.GRAPH_HEAP, rows * UPPER_LEVEL_BYTES);
-        } else if (mode != null) {
-            codeBytesPerRow = codeBytes(mode, dimension);
+        if (mode != null)
+            addIndex(bytes, rows, dimension, mode, OutgoingEntry.indexParameters(collection, mode));
+        for (VectorField field : collection.vectorFields()) {
+            if (field.multivector()) continue;
+            addIndex(bytes, rows, field.dimension(), field.indexMode(), field.parameters());
+            if (field.indexMode().usesGraph() && !hasGraphCodes(field.indexMode()))
+                bytes.merge(
+                        Resource.GRAPH_MEMORY, rows * field.dimension() * Float.BYTES, Long::sum);
         }
-        for (VectorField field : collection.vectorFields()) codeBytesPerRow += indexBytes(field);
-        bytes.put(Resource.CODE_INDEX_MEMORY, rows * codeBytesPerRow);
         bytes.values().removeIf(needed -> needed == 0);
         return bytes;
     }
 
-    private static long indexBytes(VectorField field) {
-        IndexMode mode = field.indexMode();
-        if (field.multivector()) return 0;
-        if (!mode.usesGraph()) return codeBytes(mode, field.dimension());
-        long vector = field.dimension() * (hasGraphCodes(mode) ? 1L : Float.BYTES);
-        return vector + linkBytes(field.parameters()) + 32;
+    private static void addIndex(
+            Map<Resource, Long> bytes,
+            long rows,
+            int dimension,
+            IndexMode mode,
+            IndexParameters parameters) {
+        bytes.merge(Resource.CODE_INDEX_MEMORY, rows * codeBytes(mode, dimension), Long::sum);
+        if (!mode.usesGraph()) return;
+        boolean usesSigns =
+                dimension >= SIGN_DIMENSION_MIN
+                        && parameters.intValue(IndexParameter.ON_DISK, 0) == 1;
+        long codes =
+                hasGraphCodes(mode) ? Math.ceilDiv(dimension, 64) * (usesSigns ? 8L : 64L) + 32 : 0;
+        bytes.merge(Resource.GRAPH_MEMORY, rows * (codes + linkBytes(parameters)), Long::sum);
+        bytes.merge(Resource.GRAPH_HEAP, rows * GRAPH_HEAP_BYTES, Long::sum);
     }
 
     private static boolean hasGraphCodes(IndexMode mode) {

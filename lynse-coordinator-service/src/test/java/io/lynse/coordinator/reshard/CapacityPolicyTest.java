@@ -98,9 +98,10 @@ class CapacityPolicyTest {
     @ParameterizedTest
     @CsvSource({
         "FLAT-L2,        {},         0,   0,  0",
-        "HNSW-L2,        {},         548, 15, 0",
-        "HNSW-COS,       {\"m\":32}, 676, 15, 0",
-        "HNSW-L1,        {},         132, 15, 0",
+        "HNSW-L2,        {},         548, 1,  0",
+        "HNSW-COS,       {\"m\":32}, 676, 1,  0",
+        "HNSW-L2, {\"on_disk\":1}, 212, 1,  0",
+        "HNSW-L1,        {},         132, 1,  0",
         "IVF-L2,         {},         0,   0,  212",
         "SPANN-L2-SQ8,   {},         0,   0,  808",
         "FLAT-L2-RABITQ, {},         0,   0,  68"
@@ -116,14 +117,14 @@ class CapacityPolicyTest {
     }
 
     @Test
-    void theGraphOfANamedFieldTakesCodeIndexMemory() {
+    void theGraphOfANamedFieldTakesGraphMemory() {
         var field =
                 new VectorField(
                         "image", 100, ElementType.FLOAT32, mode("HNSW-IP"), IndexParameters.NONE);
         var create = new Command.CreateVectorField(DOCS.collection("docs").id(), field);
 
         assertThat(Footprint.of(DOCS.after(create).collection("docs"), 10, 0))
-                .containsEntry(CODE_INDEX_MEMORY, 2640L);
+                .containsEntry(GRAPH_MEMORY, 2920L);
     }
 
     @Test

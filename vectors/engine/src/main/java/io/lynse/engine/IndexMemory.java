@@ -9,7 +9,7 @@ import io.lynse.memory.MemoryUse;
  * @param graphBytes the off-heap limit for the codes and neighbor lists of all loaded graphs
  * @param graphBuildBytes the off-heap limit for the codes of one graph build. A larger collection
  *     gets several graphs.
- * @param codeIndexBytes the heap limit for code indexes and the graphs of named fields
+ * @param codeIndexBytes the heap limit for code indexes
  * @param segmentIndexBytes the heap limit for the indexes of small segments and for named fields
  */
 public record IndexMemory(
