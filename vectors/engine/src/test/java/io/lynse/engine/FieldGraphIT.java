@@ -210,6 +210,21 @@ class FieldGraphIT {
     }
 
     @Test
+    void aGraphServesUntilTheOneWithNewParametersReplacesIt() {
+        create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_100, this::gaussian));
+        built();
+
+        apply(
+                new AttachmentChange.Define(
+                        field.withIndex(field.indexMode(), IndexParameters.NONE), true));
+
+        assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
+        built();
+        assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
+        await().until(() -> graphFiles().size() == 1);
+    }
+
+    @Test
     void aMissingFileIsBuiltAgain() throws IOException {
         create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_100, this::gaussian));
         built();

@@ -59,8 +59,7 @@ class MappedGraphsIT {
             await().atMost(Duration.ofMinutes(1)).until(() -> graphBytes(test) == 0);
             assertThat(test.engine().indexState(id).problem()).isNull();
             assertThat(recall(test, id, data, TOP)).isGreaterThanOrEqualTo(0.95);
-            assertThat(recall(test, id, data, TOP.where(new Condition("tenant = 1"))))
-                    .isGreaterThanOrEqualTo(0.95);
+            assertThat(recall(test, id, data, TOP.where(new Condition("tenant = 1")))).isOne();
         }
     }
 
@@ -100,6 +99,13 @@ class MappedGraphsIT {
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> (graphBytes(test) == 0) == (onDisk == 1));
                 assertThat(recall(test, id, HardData.CLUSTERS, TOP)).isGreaterThanOrEqualTo(0.95);
+                assertThat(
+                                recall(
+                                        test,
+                                        id,
+                                        HardData.CLUSTERS,
+                                        TOP.where(new Condition("tenant = 1"))))
+                        .isGreaterThanOrEqualTo(0.95);
             }
             assertThat(test.engine().indexBuilds().started()).isOne();
         }

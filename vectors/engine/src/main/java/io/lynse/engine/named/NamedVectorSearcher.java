@@ -151,7 +151,9 @@ public final class NamedVectorSearcher {
         private boolean scan(SegmentView segment, int partIndex, @Nullable FixedBitSet selected)
                 throws IOException {
             SegmentGraph graph = SegmentGraph.find(segment.reader(), field, metric);
-            if (graph != null) {
+            if (graph != null
+                    && (Searcher.scansCodes(graph, query.options().k())
+                            || (graph.hasLinks() && allowsApproximation()))) {
                 searchGraph(new FieldPart(segment, field, graph), partIndex, selected);
                 return true;
             }

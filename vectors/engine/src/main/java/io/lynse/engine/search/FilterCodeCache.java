@@ -15,8 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * Keeps {@link FilterCodes} for the filters whose matches are scanned often, such as tenants. A
- * search returns the same rows with and without an entry. Thread-safe.
+ * Keeps {@link FilterCodes} for the filters whose matches are scanned often, such as tenants. An
+ * exact search returns the same rows with and without an entry. Thread-safe.
  *
  * <p>The key is the set of matches in a segment, so an entry cannot become stale. The set includes
  * deleted rows, which each scan skips. {@link SegmentIndexCache} evicts only idle entries for a new

@@ -2,6 +2,7 @@ package io.lynse.engine.search;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.ReadView;
@@ -105,6 +106,11 @@ public final class Searcher {
             tasks.add(() -> run(request.withQueries(from, to)));
         }
         return pool.invokeAll(memory, deadline, tasks).stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns whether an exact search for this many rows can use the codes of a graph. */
+    public static boolean scansCodes(SegmentGraph graph, int k) {
+        return graph.hasCodes() && k <= ViewSearch.SHARED_K_MAX;
     }
 
     /** Receives the rows that {@link #scan} found. */

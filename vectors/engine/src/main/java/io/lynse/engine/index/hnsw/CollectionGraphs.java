@@ -28,6 +28,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Gives each segment of a collection the graphs that are requested, and removes all others. A
@@ -146,7 +147,9 @@ public final class CollectionGraphs {
 
     /** Returns whether the graph of a named vector is being read or built. */
     boolean isBuilding() {
-        return pending.keySet().stream().anyMatch(key -> key.definition.needsBuild());
+        return pending.keySet().stream()
+                .filter(key -> key.definition.needsBuild() && published.containsKey(key.segment))
+                .anyMatch(key -> wanted(key.segment).contains(key.definition));
     }
 
     /** Returns whether any graph was traversed since the last call. */
@@ -194,6 +197,7 @@ public final class CollectionGraphs {
                     log.atWarn()
                             .addKeyValue("reason", corrupt.toString())
                             .log("graph file is corrupt; writing it again");
+                    file.delete();
                     segment.remove(graph);
                     listener.onMergeEnded();
                 } catch (IOException | AlreadyClosedException stopped) {
@@ -232,7 +236,9 @@ public final class CollectionGraphs {
 
     private void deleteUnwantedFiles(SegmentSidecars segment) {
         List<String> kept =
-                wanted(segment).stream()
+                Stream.concat(
+                                wanted(segment).stream(),
+                                segment.graphs().stream().map(SegmentGraph::definition))
                         .map(
                                 graph ->
                                         new GraphFile(
@@ -249,7 +255,8 @@ public final class CollectionGraphs {
         if (isStopped || !published.containsKey(segment)) return;
         List<GraphDefinition> wanted = wanted(segment);
         for (SegmentGraph graph : segment.graphs()) {
-            if (!wanted.contains(graph.definition())) {
+            if (!wanted.contains(graph.definition())
+                    && !awaitsSuccessor(segment, graph.definition())) {
                 segment.remove(graph);
                 if (graph.file() != null) graph.file().delete();
             } else if (graph.isOnDisk() != request.isOnDisk(graph.definition())) {
@@ -263,6 +270,16 @@ public final class CollectionGraphs {
                     && !failures.containsKey(key)
                     && segment.find(definition) == null) submit(key, Work.LOAD);
         }
+    }
+
+    /** A named vector's graph with other parameters serves until the requested one is built. */
+    private boolean awaitsSuccessor(SegmentSidecars segment, GraphDefinition old) {
+        return wanted(segment).stream()
+                .filter(next -> next.needsBuild() && next.metric() == old.metric())
+                .anyMatch(
+                        next ->
+                                Objects.equals(next.field(), old.field())
+                                        && segment.find(next) == null);
     }
 
     private void submit(Key key, Work work) {
@@ -299,7 +316,8 @@ public final class CollectionGraphs {
         try (Closeable _ = segment::decRef) {
             var loader = new GraphLoader(segment, key.definition, builds, check);
             SegmentGraph graph = work == Work.LOAD ? loader.tryOpen() : null;
-            if (graph == null && work == Work.LOAD && key.definition.needsBuild()) return false;
+            if (graph == null && key.definition.needsBuild()) pending.put(key, Work.BUILD);
+            if (graph == null && work == Work.LOAD && loader.needsLinking()) return false;
             if (graph == null) graph = loader.create(List.of(), counter);
             add(key.segment, graph);
             builds.warmUpLoaded(graph, check);

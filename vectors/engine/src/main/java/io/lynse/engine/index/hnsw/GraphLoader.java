@@ -11,6 +11,7 @@ import io.lynse.engine.row.RowDocument;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.IORunnable;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class GraphLoader {
     private final Content content;
     private final int dimension;
     private final GraphFile file;
+    private @Nullable VectorDocs knownDocs;
 
     GraphLoader(
             LeafReader segment,
@@ -87,11 +89,8 @@ final class GraphLoader {
     SegmentGraph create(List<LeafReader> sources, GraphBuildCounter counter) throws IOException {
         AttachedVectors field = definition.field();
         GraphSpec spec = definition.links();
-        VectorDocs docs =
-                field == null
-                        ? VectorDocs.all(segment.maxDoc())
-                        : field.findDocs(segment, checkAborted);
-        if (spec == null || (field != null && docs.size() < GraphPlan.GRAPH_ROWS_MIN))
+        VectorDocs docs = docs();
+        if (spec == null || (field != null && !needsLinking()))
             return store(docs, null, new int[0]);
         if (field == null) {
             GraphReader reader = Objects.requireNonNull(GraphReader.of(segment));
@@ -113,6 +112,21 @@ final class GraphLoader {
                 checkAborted,
                 () -> created.set(build(spec, docs, sources, progress)));
         return Objects.requireNonNull(created.get());
+    }
+
+    /** Returns whether {@link #create} runs a build, which can take long. */
+    boolean needsLinking() throws IOException {
+        return definition.needsBuild() && docs().size() >= GraphPlan.GRAPH_ROWS_MIN;
+    }
+
+    private VectorDocs docs() throws IOException {
+        AttachedVectors field = definition.field();
+        if (knownDocs == null)
+            knownDocs =
+                    field == null
+                            ? VectorDocs.all(segment.maxDoc())
+                            : field.findDocs(segment, checkAborted);
+        return knownDocs;
     }
 
     private SegmentGraph build(
@@ -209,7 +223,18 @@ final class GraphLoader {
                     out.write(layout.bytes(), rows);
                 };
         if (!sidecars.directory().hasSpaceFor(bytes)) return keepInMemory(bytes, writer);
-        file.write(bytes, writer);
+        try {
+            file.write(bytes, writer);
+        } catch (MergePolicy.MergeAbortedException | CorruptIndexException failure) {
+            throw failure;
+        } catch (IOException unwritable) {
+            if (!builds.memory().hasRoomFor(bytes)) throw unwritable;
+            log.atWarn()
+                    .addKeyValue("file", file.name())
+                    .setCause(unwritable)
+                    .log("failed to write graph file");
+            return keepInMemory(bytes, writer);
+        }
         return map();
     }
 
@@ -218,7 +243,7 @@ final class GraphLoader {
         if (!memory.tryReserve(size)) throw lowDisk();
         log.atWarn()
                 .addKeyValue("file", file.name())
-                .log("the disk is too full for a graph file; the next start computes it again");
+                .log("the disk cannot take a graph file; the next start computes it again");
         Arena arena = Arena.ofShared();
         Runnable free =
                 () -> {

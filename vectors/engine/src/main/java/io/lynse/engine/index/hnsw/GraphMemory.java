@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -33,16 +35,20 @@ import java.util.concurrent.atomic.AtomicLong;
 final class GraphMemory {
     private static final Logger log = LoggerFactory.getLogger(GraphMemory.class);
 
+    private static final int RETRY_SECONDS = 10;
+
     private final MemoryAccount offHeap;
     private final MemoryAccount heap;
     private final MemoryAccount builds;
     private final boolean allowsCodes;
     private final Set<SegmentGraph> graphs = ConcurrentHashMap.newKeySet();
     private final Set<SegmentGraph> refused = ConcurrentHashMap.newKeySet();
+    private final Set<SegmentGraph> failed = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
-    private final AtomicLong workingSetBytes = new AtomicLong();
+    private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
     private final GraphTasks updates = new GraphTasks("lynse-graph-memory-", 1);
+    private volatile long workingSetBytes;
 
     GraphMemory(long offHeapBytesMax, long heapBytesMax, long buildBytesMax, boolean codes) {
         MemoryPool pool = MemoryPool.ofThisProcess();
@@ -134,20 +140,20 @@ final class GraphMemory {
     /** Registers a graph. The next {@link #update} may copy it to memory. */
     void add(SegmentGraph graph) {
         heap.add(graph.heapBytes());
-        workingSetBytes.addAndGet(graph.layout().workingSetBytes());
+
         graphs.add(graph);
     }
 
     void remove(SegmentGraph graph) {
         if (!graphs.remove(graph)) return;
         heap.release(graph.heapBytes());
-        workingSetBytes.addAndGet(-graph.layout().workingSetBytes());
+
         requestUpdate();
     }
 
     /** Returns a problem if a graph should be in memory, and not even the working sets fit. */
     IndexState.@Nullable Problem problemOf(SegmentGraph graph) {
-        long needed = workingSetBytes.get();
+        long needed = workingSetBytes;
         if (needed <= offHeap.bytesMax() || !refused.contains(graph)) return null;
         return new IndexState.Problem(
                 IndexState.Cause.MEMORY,
@@ -175,16 +181,20 @@ final class GraphMemory {
     /** Adds and removes copies until they match {@link Residency}. */
     synchronized void update() {
         List<SegmentGraph> stored = graphs.stream().filter(graph -> graph.file() != null).toList();
-        Set<SegmentGraph> chosen =
-                Residency.choose(
-                        stored.stream().map(GraphMemory::describe).toList(), offHeap.bytesMax());
+        var described = stored.stream().map(GraphMemory::describe).toList();
+        workingSetBytes = Residency.workingSetBytes(described, offHeap.bytesMax());
+        Set<SegmentGraph> chosen = Residency.choose(described, offHeap.bytesMax());
         for (SegmentGraph graph : stored) {
             if (!chosen.contains(graph)) graph.dropCopy();
         }
         for (SegmentGraph graph : stored) {
-            if (chosen.contains(graph) && graph.isMapped() && graphs.contains(graph)) copy(graph);
+            if (chosen.contains(graph)
+                    && graph.isMapped()
+                    && graphs.contains(graph)
+                    && !failed.contains(graph)) copy(graph);
             if (lacksMemory(graph) && refused.add(graph)) countRefusal(graph);
         }
+        failed.retainAll(graphs);
         refused.removeIf(graph -> !lacksMemory(graph));
     }
 
@@ -204,16 +214,30 @@ final class GraphMemory {
 
     private void copy(SegmentGraph graph) {
         long bytes = graph.layout().residentBytes();
-        if (!tryReserve(bytes)) return;
+        if (!tryReserve(bytes)) {
+            retryLater();
+            return;
+        }
         try {
             graph.copyToMemory(() -> release(bytes));
         } catch (RuntimeException | InternalError | OutOfMemoryError failure) {
-            graph.setOnDisk(true); // The next change of the collection's segments resets this.
+            failed.add(graph); // A retry would most likely fail again.
             log.atWarn()
                     .addKeyValue("rows", graph.layout().rows())
                     .setCause(failure)
                     .log("failed to copy graph into memory; it stays mapped");
         }
+    }
+
+    /** Requests and memtables can hold the memory for a while, and report no release. */
+    private void retryLater() {
+        if (isRetryScheduled.getAndSet(true)) return;
+        CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
+                .execute(
+                        () -> {
+                            isRetryScheduled.set(false);
+                            requestUpdate();
+                        });
     }
 
     private void countRefusal(SegmentGraph graph) {

@@ -51,9 +51,6 @@ public final class GraphMerges {
 
     private static final int THREADS_MAX = 3;
 
-    /** A larger merge takes so long that searches need graphs of the rows written meanwhile. */
-    private static final int LONG_MERGE_ROWS = 4 * GraphBuilds.SMALL_ROWS_MAX;
-
     /**
      * A merge cannot split a segment, so flat segments stay below this part of the largest graph.
      */
@@ -331,7 +328,8 @@ public final class GraphMerges {
 
         /** Without searches, as in a bulk load, a second merge would only link its rows twice. */
         private GraphPlan planSmallMerge(List<GraphPlan.Segment> segments, GraphRequest request) {
-            if (proposed.size() > 1 || proposed.getFirst().totalNumDocs() < LONG_MERGE_ROWS)
+            if (proposed.size() > 1
+                    || proposed.getFirst().totalNumDocs() <= GraphBuilds.SMALL_ROWS_MAX)
                 return new GraphPlan.Wait();
             long rowsMax = Math.min(rowsMax(), GraphBuilds.SMALL_ROWS_MAX);
             GraphPlan plan =

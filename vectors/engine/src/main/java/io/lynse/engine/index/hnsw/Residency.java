@@ -27,7 +27,7 @@ final class Residency {
 
     /** Returns the graphs that should be in memory. Small ones come first, as they gain as much. */
     static <T> Set<T> choose(List<Graph<T>> graphs, long budget) {
-        long needed = graphs.stream().mapToLong(Graph::workingSetBytes).sum();
+        long needed = workingSetBytes(graphs, budget);
         long copied = 0;
         var chosen = new HashSet<T>();
         Comparator<Graph<T>> order =
@@ -42,5 +42,15 @@ final class Residency {
             chosen.add(graph.id);
         }
         return chosen;
+    }
+
+    /**
+     * Graphs that are on disk by choice count up to half of the budget, so that they cannot
+     * displace all others.
+     */
+    static <T> long workingSetBytes(List<Graph<T>> graphs, long budget) {
+        long all = graphs.stream().mapToLong(Graph::workingSetBytes).sum();
+        long onDisk = graphs.stream().filter(Graph::onDisk).mapToLong(Graph::workingSetBytes).sum();
+        return all - onDisk + Math.min(onDisk, budget / 2);
     }
 }

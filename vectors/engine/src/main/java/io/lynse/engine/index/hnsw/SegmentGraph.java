@@ -97,7 +97,7 @@ public final class SegmentGraph {
         return duplicates().hasDuplicates(candidate) ? duplicates().of(candidate) : null;
     }
 
-    /** See {@link CodeScan#candidates}. */
+    /** See {@link CodeScan#candidates}. Only an index with {@code on_disk} gives up exactness. */
     public int @Nullable [] scanCodes(
             RowBatches rows,
             @Nullable FilterCodes filterCodes,
@@ -115,7 +115,7 @@ public final class SegmentGraph {
                     query,
                     k,
                     worstScore,
-                    approximate);
+                    approximate && isOnDisk);
         }
     }
 

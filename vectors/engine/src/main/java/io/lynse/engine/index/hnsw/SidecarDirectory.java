@@ -114,10 +114,10 @@ public final class SidecarDirectory extends FilterDirectory {
                         });
     }
 
-    /** Returns whether a file of this size leaves the disk above the soft watermark. */
+    /** Returns whether a file of this size leaves the disk above the hard watermark. */
     boolean hasSpaceFor(long bytes) throws IOException {
         FileStore disk = Files.getFileStore(path);
         Watermarks limits = watermarks != null ? watermarks : Watermarks.of(disk.getTotalSpace());
-        return disk.getUsableSpace() - bytes >= limits.softFreeBytes();
+        return disk.getUsableSpace() - bytes >= limits.hardFreeBytes();
     }
 }

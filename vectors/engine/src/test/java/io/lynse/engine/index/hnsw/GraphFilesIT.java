@@ -307,11 +307,12 @@ class GraphFilesIT {
         return IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
     }
 
-    private static SidecarDirectory onDisk(Path path, List<float[]> rows, long softFreeBytes)
+    private static SidecarDirectory onDisk(Path path, List<float[]> rows, long freeBytesMin)
             throws IOException {
         Directory source = segment(new LuceneWriterFormat(), rows);
         var target =
-                new SidecarDirectory(new MMapDirectory(path), new Watermarks(softFreeBytes, 0));
+                new SidecarDirectory(
+                        new MMapDirectory(path), new Watermarks(freeBytesMin, freeBytesMin));
         for (String name : source.listAll()) target.copyFrom(source, name, name, IOContext.DEFAULT);
         return target;
     }

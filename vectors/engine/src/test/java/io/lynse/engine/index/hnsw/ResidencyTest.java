@@ -30,6 +30,13 @@ class ResidencyTest {
                 .containsOnly("b");
     }
 
+    @Test
+    void aLargeGraphOnDiskLeavesHalfOfTheBudgetToOthers() {
+        var onDisk = new Residency.Graph<>("a", 40_000, 10_000, false, true);
+        assertThat(Residency.choose(List.of(onDisk, graph("b", 400, false)), 800))
+                .containsOnly("b");
+    }
+
     private static Residency.Graph<String> graph(String id, long bytes, boolean isResident) {
         return new Residency.Graph<>(id, bytes, bytes / 4, isResident, false);
     }
