@@ -6,6 +6,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.RowId;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.Fields;
@@ -81,6 +82,7 @@ final class ExportFiles implements CollectionSource {
             throws IOException {
         var properties = new TreeMap<>(collection.definition().properties().values());
         properties.remove(CollectionProperties.EXPIRY_HOLD); // an export has no deleted rows
+        properties.keySet().removeIf(key -> key.startsWith(RemovedVectors.PROPERTY_PREFIX));
         if (!properties.keySet().stream().allMatch(CollectionOptions::isExported)) {
             throw SnapshotRoot.invalid(
                     "collection_name",

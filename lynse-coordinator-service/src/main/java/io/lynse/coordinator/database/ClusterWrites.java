@@ -71,7 +71,8 @@ final class ClusterWrites implements WriteOperations {
                 name,
                 batch.vectors().dimension(),
                 collection -> {
-                    collection.removedVectors().requireMain();
+                    // Only the shards know whether a request with a key is a retry.
+                    if (key == null) collection.removedVectors().requireMain();
                     limit.admit(
                             collection,
                             batch.count(),
@@ -98,7 +99,7 @@ final class ClusterWrites implements WriteOperations {
         memory.countHeap(ids.size() * (ids instanceof Ids.Mixed ? TEXT_ROW_BYTES : ROW_BYTES));
         Function<CollectionImage, Long> request =
                 collection -> {
-                    collection.removedVectors().requireWritable(change);
+                    if (key == null) collection.removedVectors().requireWritable(change);
                     RowChange prepared =
                             RowChangePreparation.prepare(
                                     change,

@@ -161,7 +161,8 @@ final class EngineCatalog implements CatalogOperations {
 
     @Override
     public int enabledFormatLevel() {
-        return membership.finalizedLevel();
+        // A restored node has no marker for the level that its data uses.
+        return Math.max(membership.finalizedLevel(), engine.catalog().formatLevel());
     }
 
     @Override
@@ -279,7 +280,7 @@ final class EngineCatalog implements CatalogOperations {
         CollectionId id = describe(catalog, name).id();
         if (change.applyTo(catalog.properties(id)).equals(catalog.properties(id))) return;
         var removed = RemovedVectors.of(change.set());
-        removed.requireSupportedAt(Math.max(membership.finalizedLevel(), catalog.formatLevel()));
+        removed.requireSupportedAt(enabledFormatLevel());
         entries.apply(
                 removed.isEmpty() ? EntryType.CHANGE_PROPERTIES : EntryType.REMOVE_VECTORS,
                 DefinitionWire.message(id, change),

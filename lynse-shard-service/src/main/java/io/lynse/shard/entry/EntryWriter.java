@@ -38,15 +38,17 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
      */
     public final ApplyResult write(EncodedEntry entry, RequestMemory memory, Deadline deadline) {
         ParsedEntry parsed = EntryValidator.parse(entry);
-        rejectRemovedVectors(parsed);
         if (parsed.decoded().entry()
                 instanceof VectorOperation.ChangeRows(CollectionId id, RowChange change, _))
             engine().prepareChange(id, change, deadline);
-        return ApplyWaiter.await(checkFilterAndSubmit(parsed, memory, deadline), deadline);
+        return ApplyWaiter.await(
+                engine().inFlightWrites().track(() -> checkAndSubmit(parsed, memory, deadline)),
+                deadline);
     }
 
-    private CompletableFuture<ApplyResult> checkFilterAndSubmit(
+    private CompletableFuture<ApplyResult> checkAndSubmit(
             ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        rejectRemovedVectors(entry);
         Supplier<CompletableFuture<ApplyResult>> submission = () -> submit(entry, memory, deadline);
         // A retry must get the result of its first attempt, even if the filter is slower by now.
         return switch (entry.decoded().entry()) {

@@ -96,7 +96,7 @@ public final class VectorPurger implements AutoCloseable {
         Fence fence = member.servingFence();
         if (fence == null && membership.state().persistent().assignment() != null) return false;
         scans.keySet().removeIf(id -> catalog.byId(id).isEmpty());
-        failing.retainAll(scans.keySet());
+        failing.removeIf(id -> catalog.byId(id).isEmpty());
         boolean advanced = false;
         for (CollectionInfo collection : catalog.generations()) {
             CollectionId id = collection.id();
@@ -121,6 +121,10 @@ public final class VectorPurger implements AutoCloseable {
         CollectionId id = collection.id();
         PurgeScan scan = scans.get(id);
         if (scan == null || !scan.removed().equals(removed)) {
+            // A write that was validated before the removal can still store or test the vector.
+            engine.inFlightWrites().awaitEarlier(WRITE_TIMEOUT);
+            // This entry changes nothing, but is applied after any such write that timed out.
+            append(EntryType.REMOVE_VECTORS, DefinitionWire.message(id, removed.removal()), fence);
             scan = new PurgeScan(removed);
             scans.put(id, scan);
         }

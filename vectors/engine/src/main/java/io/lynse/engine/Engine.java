@@ -96,6 +96,7 @@ public final class Engine implements AutoCloseable {
     private final LocalReplica replica;
     private final EngineHealth health;
     private final IndexDeclarations declarations;
+    private final InFlightWrites inFlightWrites = new InFlightWrites();
 
     private Engine(
             EngineSettings settings,
@@ -359,6 +360,10 @@ public final class Engine implements AutoCloseable {
                         .mapToLong(info -> info.id().value())
                         .max()
                         .orElse(0);
+    }
+
+    public InFlightWrites inFlightWrites() {
+        return inFlightWrites;
     }
 
     /** Runs one step of a scan on the calling thread. Blocks. */

@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.filter.FilterTrial;
 import io.lynse.error.LynseError;
@@ -78,8 +79,10 @@ final class WriteFilterGuard {
                         ? deadline.controlledBy(new QueryControl())
                         : deadline;
         try {
+            CollectionRecord record = views.storedRecord(id);
+            filter.rejectRemovedVectors(record.removedVectors());
             return views.withView(
-                    views.storedRecord(id).info(),
+                    record.info(),
                     (_, view) ->
                             views.runOnPool(
                                     view,

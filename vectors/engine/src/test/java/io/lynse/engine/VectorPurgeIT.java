@@ -3,7 +3,9 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.multivector.MultivectorIndexKey;
 import io.lynse.engine.read.PurgeScan;
+import io.lynse.engine.sparse.SparseIndexKey;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
@@ -14,12 +16,14 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.field.Fields;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.PurgeVectors;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
@@ -106,6 +111,39 @@ class VectorPurgeIT {
                     .ignoreExceptions()
                     .until(() -> bytes("b") < 1.5 * ROWS * DIMENSION);
         }
+    }
+
+    @Test
+    void aRemovalDeletesTheIndexFilesOfItsVectors() throws IOException {
+        try (var test = open("a")) {
+            CollectionId id = test.create("rows");
+            Fields large = Fields.of(Map.of("text", "word ".repeat(250_000)));
+            test.add(id, Ids.range(0, 1), List.of(large), new float[] {1});
+            test.engine().flush();
+            var indexes = test.engine().storedIndexes(id);
+            indexes.recordScan(SparseIndexKey.of("kept"), ROWS);
+            indexes.recordScan(SparseIndexKey.of("s"), ROWS);
+            indexes.recordScan(new MultivectorIndexKey("m", DIMENSION), ROWS);
+            awaitIndexFiles(3);
+
+            for (var removed : List.of(RemovedVectors.sparse("s"), RemovedVectors.field("m")))
+                test.apply(EntryType.REMOVE_VECTORS, DefinitionWire.message(id, removed.removal()));
+
+            awaitIndexFiles(1);
+        }
+    }
+
+    private void awaitIndexFiles(int count) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> {
+                            try (Stream<Path> files =
+                                    Files.walk(directory.resolve("a/collections"))) {
+                                assertThat(files.filter(file -> file.toString().endsWith(".index")))
+                                        .hasSize(count);
+                            }
+                        });
     }
 
     private TestEngine open(String name) {

@@ -12,7 +12,6 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.attachment.EncodedAttachments;
@@ -74,16 +73,15 @@ final class VectorFieldController {
     @RoutePolicy(
             access = Access.ADMIN,
             traits = {Trait.SCOPED, Trait.LEADER_ONLY})
-    @Destructive(members = {"database_name", "collection_name", "field_name", "sparse"})
+    @Destructive(
+            members = {"database_name", "collection_name", "field_name", "sparse"},
+            conditions = "sparse")
     Envelope remove(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         String field = body.text("field_name");
         RemovedVectors removed = body.flag("sparse", false) ? sparse(field) : dense(name, field);
         catalog.updateProperties(
-                name,
-                removed.removal().set().values(),
-                removed.hasMain() ? List.of(CollectionProperties.EMBED_FIELD) : List.of(),
-                deadline);
+                name, removed.removal().set().values(), removed.obsoleteProperties(), deadline);
         context.audit("remove_vector_field", name);
         return Envelope.of(name).with("field_name", field);
     }

@@ -31,6 +31,7 @@ import io.qdrant.client.grpc.Points.DenseVectorCreationConfig;
 import io.qdrant.client.grpc.Points.PointsOperationResponse;
 import io.qdrant.client.grpc.Points.SparseVectorCreationConfig;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -267,13 +268,14 @@ public final class CollectionChanges {
 
     /** Removes a vector from all points. As in Qdrant, an unknown name has no effect. */
     public PointsOperationResponse deleteVector(DeleteVectorNameRequest request, Call call) {
+        // gRPC cannot distinguish the unnamed vector from a name that the client has omitted.
+        if (request.getVectorName().isEmpty())
+            throw QdrantErrors.wrongInput(
+                    "vector_name is empty. To remove the unnamed vector, call the native"
+                            + " API's /remove_vector_field with the field_name `default`");
         Schema schema = loadOwn(request.getCollectionName(), call);
         VectorSpace space = schema.vectors().get(request.getVectorName());
         if (space == null) return Completed.RESPONSE;
-        // gRPC cannot distinguish the unnamed vector from a name that the client has omitted.
-        if (space.name().isEmpty() && schema.vectors().size() == 1)
-            throw QdrantErrors.wrongInput(
-                    "vector_name is empty; add another vector before removing the unnamed one");
         RemovedVectors removed =
                 switch (space) {
                     case VectorSpace.Sparse sparse -> RemovedVectors.sparse(sparse.field());
@@ -283,16 +285,11 @@ public final class CollectionChanges {
                                     ? RemovedVectors.field(field)
                                     : RemovedVectors.main();
                 };
-        String property =
-                space instanceof VectorSpace.Sparse sparse
-                        ? Settings.SPARSE + sparse.field()
-                        : Settings.DENSE + space.name();
+        var obsolete = new ArrayList<>(removed.obsoleteProperties());
+        if (!(space instanceof VectorSpace.Sparse)) obsolete.add(Settings.DENSE + space.name());
         backend.catalog()
                 .updateProperties(
-                        schema.name(),
-                        removed.removal().set().values(),
-                        List.of(property),
-                        call.deadline());
+                        schema.name(), removed.removal().set().values(), obsolete, call.deadline());
         context.audit("remove_vector_field", schema.name());
         return Completed.RESPONSE;
     }

@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.IndexProperties;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangePreparation;
@@ -12,6 +13,7 @@ import io.lynse.model.index.IndexMode;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +92,14 @@ public record RemovedVectors(Set<String> keys) {
     /** Returns the change that removes these vectors. */
     public PropertyChange removal() {
         return change(REMOVED);
+    }
+
+    /** Returns the keys of the properties that a removal must delete, whichever API requests it. */
+    public List<String> obsoleteProperties() {
+        var obsolete = new ArrayList<String>();
+        if (hasMain()) obsolete.add(CollectionProperties.EMBED_FIELD);
+        sparseNames().forEach(name -> obsolete.add(IndexProperties.QDRANT_SPARSE + name));
+        return obsolete;
     }
 
     /** Returns the change with which a shard records that its rows no longer have these vectors. */

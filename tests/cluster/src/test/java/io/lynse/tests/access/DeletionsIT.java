@@ -26,6 +26,7 @@ import io.lynse.tests.processes.SharedServers;
 import io.qdrant.client.grpc.Common.Condition;
 import io.qdrant.client.grpc.Common.Filter;
 import io.qdrant.client.grpc.Points.DeletePoints;
+import io.qdrant.client.grpc.Points.DeleteVectorNameRequest;
 import io.qdrant.client.grpc.Points.PointsSelector;
 
 import org.junit.jupiter.api.AfterAll;
@@ -345,6 +346,7 @@ class DeletionsIT {
                     /api/v1/query; DryRun; 'q': '| makeresults | outputlookup users', 'DryRun': true
                     /delete; where; ~, 'ids': [1], 'where': null
                     /delete; where; ~, 'where': ''
+                    /remove_vector_field; sparse; ~, 'field_name': 'unknown', 'sparse': null
                     /delete; empty; ~, 'where': 'n NOT IN ()'
                     /delete; empty; ~, 'ids': [1], 'where': 'NOT has_id()'
                     /update; empty; ~, 'ids': [1, 2], 'overwrite': {}, 'where': 'n NOT IN ()'
@@ -411,6 +413,19 @@ class DeletionsIT {
     @Test
     void aPathParameterDoesNotShortenAName() throws IOException {
         assertRefused(send(api, "DELETE /api/v1/lookups/deletions;old", ""), "semicolon");
+    }
+
+    @Test
+    void anOmittedVectorNameIsRefusedOverGrpc() throws IOException {
+        read(
+                qdrant,
+                "PUT /collections/two-vectors",
+                "{'vectors': {'size': 1, 'distance': 'Dot'}, 'sparse_vectors': {'s': {}}}");
+        var request = DeleteVectorNameRequest.newBuilder().setCollectionName("two-vectors").build();
+
+        assertThat(grpc.status("qdrant.Points/DeleteVectorName", "", request.toByteArray()))
+                .isEqualTo(Status.Code.INVALID_ARGUMENT);
+        read(qdrant, "DELETE /collections/two-vectors", "");
     }
 
     @Test

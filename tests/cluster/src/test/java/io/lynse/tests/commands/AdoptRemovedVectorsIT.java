@@ -1,7 +1,9 @@
 package io.lynse.tests.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.Engine;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 class AdoptRemovedVectorsIT {
     @TempDir Path directory;
@@ -52,6 +55,56 @@ class AdoptRemovedVectorsIT {
                     .containsOnly("lynse.removed.main", "lynse.removed.field.f");
             assertThat(properties(destination, "filled").propertyNames()).isEmpty();
         }
+    }
+
+    @Test
+    void unpurgedVectorsAreNotCopied() throws IOException {
+        try (Server source = Server.node(directory.resolve("a"));
+                Server destination = Server.node(directory.resolve("b"))) {
+            create(source, "c");
+            for (String field : List.of("f", "kept"))
+                call(source, "/create_vector_field", "c", Map.of("field_name", field, "dim", 1));
+            List<Integer> one = List.of(1);
+            Map<String, ?> attached =
+                    Map.of(
+                            "named",
+                            Map.of("f", one, "kept", one),
+                            "named_sparse",
+                            Map.of("s", Map.of("indices", one, "values", one)));
+            call(
+                    source,
+                    "/replace",
+                    "c",
+                    Map.of("ids", one, "vectors", List.of(one), "attachments", List.of(attached)));
+            call(source, "/upsert", "c", Map.of("ids", List.of(2), "vectors", List.of(one)));
+            // The purge waits for this write.
+            var write =
+                    source.context()
+                            .getBean(Engine.class)
+                            .inFlightWrites()
+                            .track(CompletableFuture<Void>::new);
+            for (String field : List.of("default", "f", "s"))
+                call(
+                        source,
+                        "/remove_vector_field",
+                        "c",
+                        Map.of("field_name", field, "sparse", field.equals("s")));
+
+            new Commands(destination.api()).run("cluster", "adopt", source.api().base());
+
+            String purged =
+                    "[{\"named\":{\"kept\":[1.0]},\"no_vector\":true},{\"no_vector\":true}]";
+            assertThat(attachments(destination)).isEqualTo(purged);
+            assertThat(attachments(source)).contains("named_sparse");
+            write.complete(null);
+            await().atMost(Server.TIMEOUT).until(() -> attachments(source).equals(purged));
+        }
+    }
+
+    private static String attachments(Server server) throws IOException {
+        return call(server, "/query_vectors", "c", Map.of("include_attachments", true, "limit", 2))
+                .required("attachments")
+                .toString();
     }
 
     private static void create(Server server, String name) throws IOException {

@@ -1,12 +1,20 @@
 package io.lynse.tests.qdrant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.backend.Backend;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.Ids;
+import io.lynse.model.Vectors;
+import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.change.RowChange;
+import io.lynse.model.change.VectorChanges;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.testkit.http.Api;
@@ -28,12 +36,16 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Removes vectors through both APIs. The JSON has single quotes. */
+/**
+ * Removes vectors through both APIs. The JSON has single quotes, and its filters have backticks.
+ */
 class VectorRemovalIT {
+    private static final CollectionName NAME = new CollectionName("qdrant", "c");
     private static final int POINTS = 1_200;
     private static final int DIMENSION = 256;
     private static final String OLD = Collections.nCopies(DIMENSION, 1).toString();
@@ -61,6 +73,8 @@ class VectorRemovalIT {
         try (Server restored = node("b", restore)) {
             await().atMost(Server.TIMEOUT)
                     .until(() -> restored.api().get("/readyz").status() == 200);
+            assertThat(backend(restored).catalog().enabledFormatLevel())
+                    .isGreaterThanOrEqualTo(FormatLevel.VECTOR_STORAGE);
             assertChanged(restored);
             call(restored, "/restore_collection", ",'snapshot_path':'s','overwrite':true")
                     .orFail("restore");
@@ -87,6 +101,7 @@ class VectorRemovalIT {
                             "/cluster/add-replica",
                             Map.of("group", "sg0", "uri", uri(ports.get(1))))
                     .orFail("add");
+            assertOnlyRetriesWriteARemovedVector(coordinator);
             changeModel(coordinator);
             assertChanged(coordinator);
             await().atMost(Server.TIMEOUT)
@@ -144,6 +159,10 @@ class VectorRemovalIT {
                     200 /replace 'ids':[2],'vectors':[[0]],'attachments':[{'no_vector':true,'named':{'g':[1]}}]
                     400 /update 'ids':[2],'vectors':[[1]]
                     400 /update 'ids':[2],%s
+                    400 /delete 'where':'NOT has_vector()'
+                    400 /delete 'where':'NOT has_vector(`f`)'
+                    400 /update 'ids':[2],'overwrite':{},'where':'NOT has_sparse(`s`)'
+                    200 /delete 'ids':[2],'where':'NOT has_vector(`g`) OR has_sparse()'
                     400 /search 'vector':[1]
                     400 /search 'vector':[1],'vector_field':'f'
                     200 /search 'vector':[1],'vector_field':'g'
@@ -158,6 +177,126 @@ class VectorRemovalIT {
             assertThat(storedVectors(node).get(0).toString())
                     .isEqualTo("{\"named\":{\"g\":[9.0]},\"no_vector\":true}");
         }
+    }
+
+    @Test
+    void aRemovalDropsTheSettingsOfTheOtherApi() throws IOException {
+        try (Server node = node("a", Map.of())) {
+            qdrant(
+                    "PUT",
+                    "",
+                    "{'vectors':{'v':{'size':1,'distance':'Dot'}},'sparse_vectors':{'s':{}}}");
+            var catalog = backend(node).catalog();
+            catalog.updateProperties(
+                    NAME, Map.of("embed_field", "text"), List.of(), Deadline.after(Server.TIMEOUT));
+
+            qdrant("DELETE", "/vectors/v", "");
+            expect(node, "200 /remove_vector_field 'field_name':'s','sparse':true");
+
+            assertThat(catalog.properties(NAME))
+                    .doesNotContainKeys("embed_field", "qdrant.sparse.s");
+        }
+    }
+
+    @Test
+    void theNativeApiRemovesTheUnnamedVector() throws IOException {
+        try (Server node = node("a", Map.of())) {
+            qdrant("PUT", "", "{'vectors':{'size':1,'distance':'Dot'}}");
+            qdrant("PUT", "/vectors/new", "{'dense':{'size':1,'distance':'Dot'}}");
+
+            expect(node, "200 /remove_vector_field 'field_name':'default'");
+
+            qdrant("PUT", "/points", points(1, "'vector':{'new':[1]}"));
+            assertThat(qdrant("GET", "", "").at("/config/params/vectors").propertyNames())
+                    .containsExactly("new");
+        }
+    }
+
+    @Test
+    void aCollectionWithARemovedVectorIsExported() throws IOException {
+        try (Server node = node("a", Map.of())) {
+            createWithOneRow(node);
+            expect(node, "200 /remove_vector_field 'field_name':'s','sparse':true");
+
+            expect(node, "200 /export_collection 'export_path':'e'");
+        }
+    }
+
+    @Test
+    void aRemovalDuringThePreparationOfAnUpdateRefusesIt() throws IOException {
+        try (Server node = node("a", Map.of())) {
+            createWithOneRow(node);
+            Backend backend = backend(node);
+            var main =
+                    new VectorChanges(
+                            Vectors.of(new float[] {2}),
+                            List.of(),
+                            List.of(),
+                            null,
+                            false,
+                            Map.of(),
+                            List.of());
+            var update =
+                    new RowChange.Patch(
+                            Ids.range(0, 100), List.of(), Collections.nCopies(100, main), null);
+            // The preparation is the first step that reads the clock.
+            LongSupplier removingClock =
+                    () -> {
+                        backend.catalog()
+                                .updateProperties(
+                                        NAME,
+                                        RemovedVectors.main().removal().set().values(),
+                                        List.of(),
+                                        Deadline.after(Server.TIMEOUT));
+                        return 0;
+                    };
+            var deadline = new Deadline(Server.TIMEOUT.toNanos(), removingClock);
+
+            assertThatThrownBy(
+                            () ->
+                                    backend.writes()
+                                            .change(
+                                                    NAME,
+                                                    update,
+                                                    null,
+                                                    RequestMemory.unbounded(),
+                                                    deadline))
+                    .hasMessageContaining("removed");
+        }
+    }
+
+    private static void assertOnlyRetriesWriteARemovedVector(Server server) throws IOException {
+        createWithOneRow(server);
+        List<String> paths = List.of("/upsert", "/replace");
+        for (String path : paths) writeWithKey(server, path, "old").orFail(path);
+        expect(server, "200 /remove_vector_field 'field_name':'default'");
+        for (String path : paths) {
+            writeWithKey(server, path, "old").orFail("retry");
+            assertThat(writeWithKey(server, path, "new").status()).isEqualTo(400);
+        }
+        call(server, "/drop_collection", "").orFail("drop");
+    }
+
+    private static ApiResponse writeWithKey(Server server, String path, String key)
+            throws IOException {
+        String body =
+                "{'database_name':'qdrant','collection_name':'c','ids':[1,2,3,4],'vectors':[[1],[2],[3],[4]]}";
+        return server.api()
+                .send(
+                        "POST",
+                        path,
+                        Map.of("Content-Type", "application/json", "Idempotency-Key", key + path),
+                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void createWithOneRow(Server server) throws IOException {
+        server.api().callWithRetry("/create_database", Map.of("database_name", "qdrant"));
+        expect(server, "200 /required_collection 'dim':1");
+        expect(server, "200 /upsert 'ids':[1],'vectors':[[1]]");
+    }
+
+    private static Backend backend(Server server) {
+        return server.context().getBean(Backend.class);
     }
 
     /** Replaces all vectors, adds their names again for point 0, and takes a snapshot. */
@@ -305,7 +444,7 @@ class VectorRemovalIT {
                 method,
                 path,
                 Map.of("Content-Type", "application/json"),
-                body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+                body.replace('\'', '"').replace('`', '\'').getBytes(StandardCharsets.UTF_8));
     }
 
     private Server node(String name, Map<String, ?> more) {

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -159,7 +158,7 @@ final class CollectionCopy {
 
     /** A copy never deletes data, so only a destination without rows gets the removals. */
     private void copyRemovals() {
-        RemovedVectors missing = removedVectors(from).minus(removedVectors(to));
+        RemovedVectors missing = from.removedVectors().minus(to.removedVectors());
         if (missing.isEmpty()) return;
         JsonNode stats = to.stats();
         if (stats.path("n_live").asLong() + stats.path("n_tombstoned").asLong() > 0) {
@@ -182,15 +181,6 @@ final class CollectionCopy {
     private void removeVector(String field, boolean sparse) {
         destination.call(
                 "/remove_vector_field", body(Map.of("field_name", field, "sparse", sparse)));
-    }
-
-    private static RemovedVectors removedVectors(CollectionReader collection) {
-        var properties = new TreeMap<String, String>();
-        collection
-                .config()
-                .path(PROPERTIES)
-                .forEachEntry((key, value) -> properties.put(key, value.asString()));
-        return RemovedVectors.of(properties);
     }
 
     private void createFields(Map<String, JsonNode> fields) {

@@ -4,15 +4,18 @@ import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
+import io.lynse.model.attachment.RemovedVectors;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -57,6 +60,13 @@ final class CollectionReader {
 
     JsonNode config() {
         return config;
+    }
+
+    RemovedVectors removedVectors() {
+        var properties = new TreeMap<String, String>();
+        config.path("properties")
+                .forEachEntry((key, value) -> properties.put(key, value.asString()));
+        return RemovedVectors.of(properties);
     }
 
     JsonNode stats() {
@@ -132,10 +142,23 @@ final class CollectionReader {
             byte[] response = endpoint.send(() -> fetch(path, body, wanted));
             JsonNode page = JsonMapper.shared().readTree(response).path("params");
             if (!page.has("attachments")) throw endpoint.tooOld();
+            stripRemovedVectors(page);
             pages.accept(page);
             if (!page.path("next_cursor").isString()) return;
             body.put("cursor", page.path("next_cursor"));
             rows = PAGE_BYTES * page.path("attachments").size() / response.length;
+        }
+    }
+
+    /** The server returns a removed vector until its row is purged. */
+    private void stripRemovedVectors(JsonNode page) {
+        RemovedVectors removed = removedVectors();
+        if (removed.isEmpty()) return;
+        for (JsonNode row : page.path("attachments")) {
+            if (removed.hasMain()) ((ObjectNode) row).put("no_vector", true);
+            if (row.path("named") instanceof ObjectNode named) named.remove(removed.fields());
+            if (row.path("named_sparse") instanceof ObjectNode sparse)
+                sparse.remove(removed.sparseNames());
         }
     }
 

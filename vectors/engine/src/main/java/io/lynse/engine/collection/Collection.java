@@ -426,10 +426,13 @@ public final class Collection implements AutoCloseable {
     }
 
     /**
-     * Makes new segments use no space for rows without a main vector. They cannot have its graph.
+     * Drops the index files of removed vectors. New segments use no space for a removed main
+     * vector, and cannot have its graph.
      */
-    void omitZeroVectors() {
-        ((CollectionCodec) files.writer().getConfig().getCodec()).omitZeroVectors();
+    void omit(RemovedVectors removed) {
+        storedIndexes().exclude(removed);
+        if (removed.hasMain())
+            ((CollectionCodec) files.writer().getConfig().getCodec()).omitZeroVectors();
     }
 
     /**

@@ -117,7 +117,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      */
     private synchronized void add(CollectionRecord record, Collection collection) {
         collection.storedIndexes().declare(declarations.keys(record));
-        if (record.removedVectors().hasMain()) collection.omitZeroVectors();
+        collection.omit(record.removedVectors());
         declaringRecords.put(record.info().id(), record);
         open.put(record.info().id(), collection);
     }
@@ -135,7 +135,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         declareIndexes(record);
         requestIndex(record);
         Collection found = open.get(record.info().id());
-        if (found != null && record.removedVectors().hasMain()) found.omitZeroVectors();
+        if (found != null) found.omit(record.removedVectors());
     }
 
     private synchronized void declareAgain(CollectionId id) {

@@ -5,6 +5,7 @@ import com.google.re2j.PatternSyntaxException;
 
 import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.fieldindex.FieldPath;
+import io.lynse.engine.fieldindex.VectorPresenceKey;
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.Arithmetic;
 import io.lynse.engine.filter.Expression.Between;
@@ -60,7 +61,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     private final List<FieldPath> paths = new ArrayList<>();
     private final Set<String> roots = new LinkedHashSet<>();
     private boolean usesRowId;
-    private boolean usesAttachments;
+    private final Set<VectorPresenceKey> vectors = new LinkedHashSet<>();
     private int objectDepth;
     private int operations;
     private int patternSteps;
@@ -99,14 +100,14 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         return usesRowId;
     }
 
-    boolean usesAttachments() {
-        return usesAttachments;
+    List<VectorPresenceKey> vectors() {
+        return List.copyOf(vectors);
     }
 
-    void useAttachments(TypedOperator operator, Token at) {
+    void useVector(TypedOperator operator, @Nullable String name, Token at) {
         if (objectDepth > 0)
             throw invalidFilter(at, operator + " is not allowed inside ANY_OBJECT");
-        usesAttachments = true;
+        vectors.add(new VectorPresenceKey(operator == TypedOperator.HAS_SPARSE, name));
     }
 
     void usePath(ElementPath path) {

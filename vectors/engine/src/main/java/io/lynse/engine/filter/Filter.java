@@ -4,6 +4,7 @@ import io.lynse.compute.ComputePool;
 import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.fieldindex.PathReader;
+import io.lynse.engine.fieldindex.VectorPresenceKey;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.RowLocation;
 import io.lynse.engine.row.RowKey;
@@ -16,6 +17,7 @@ import io.lynse.model.FilterOutline;
 import io.lynse.model.RowDigest;
 import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.field.FieldPicker;
 
 import org.antlr.v4.runtime.CommonTokenStream;
@@ -75,7 +77,7 @@ public final class Filter {
     private final List<String> roots;
     private final boolean usesRowId;
     private final int patternSteps;
-    private final boolean usesAttachments;
+    private final List<VectorPresenceKey> vectors;
     private final Expression condition;
 
     private Filter(Condition text, ExpressionBuilder builder, Expression condition) {
@@ -84,7 +86,7 @@ public final class Filter {
         roots = builder.roots();
         usesRowId = builder.usesRowId();
         patternSteps = builder.patternSteps();
-        usesAttachments = builder.usesAttachments();
+        vectors = builder.vectors();
         this.condition = condition;
     }
 
@@ -117,6 +119,25 @@ public final class Filter {
         Filter filter = of(condition);
         EmptyParts.refuse(filter.condition);
         return filter;
+    }
+
+    /**
+     * Refuses the filter of a new write if it tests a removed vector. The purge of that vector
+     * could otherwise widen the write.
+     *
+     * @throws LynseException InvalidArgument
+     */
+    public void rejectRemovedVectors(RemovedVectors removed) {
+        for (VectorPresenceKey vector : vectors) {
+            String name = vector.name();
+            if (vector.sparse()) {
+                removed.requireSparse(name);
+            } else if (name == null) {
+                removed.requireMain();
+            } else {
+                removed.requireField(name);
+            }
+        }
     }
 
     /** Estimates the heap that parsing and evaluating a condition takes. */
@@ -235,7 +256,7 @@ public final class Filter {
         boolean matches(PartRows rows, int row) throws IOException {
             return matches(
                     usesRowId ? RowKey.id(rows.key(row)) : null,
-                    usesAttachments ? rows.attachments(row) : EncodedAttachments.NONE,
+                    vectors.isEmpty() ? EncodedAttachments.NONE : rows.attachments(row),
                     rows.fields(row),
                     0);
         }

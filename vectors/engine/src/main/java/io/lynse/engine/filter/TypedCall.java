@@ -82,11 +82,7 @@ final class TypedCall {
                     case HAS_ID -> new Expression.HasId(ids());
                     case IN_SLICE -> slice();
                     case HAS_DIGEST -> new Expression.HasDigest(digests());
-                    case HAS_VECTOR -> {
-                        String field = vectorName();
-                        yield new Expression.HasVector(
-                                VectorField.DEFAULT_NAME.equals(field) ? null : field);
-                    }
+                    case HAS_VECTOR -> new Expression.HasVector(vectorName());
                     case HAS_SPARSE -> new Expression.HasSparse(vectorName());
                     case AT_LEAST -> atLeast();
                 };
@@ -165,8 +161,11 @@ final class TypedCall {
 
     /** Returns the optional name of a vector. */
     private @Nullable String vectorName() {
-        builder.useAttachments(operator, call.getStart());
-        return hasNext() ? text("the name of a vector in single quotes") : null;
+        String name = hasNext() ? text("the name of a vector in single quotes") : null;
+        if (operator == TypedOperator.HAS_VECTOR && VectorField.DEFAULT_NAME.equals(name))
+            name = null;
+        builder.useVector(operator, name, call.getStart());
+        return name;
     }
 
     private Expression atLeast() {

@@ -13,6 +13,7 @@ import io.lynse.engine.read.StampIndex;
 import io.lynse.engine.sparse.SparseIndexKey;
 import io.lynse.engine.text.TextIndexKey;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.RemovedVectors;
 
 import org.apache.lucene.index.LeafReader;
 
@@ -65,5 +66,15 @@ public final class IndexKeys {
             for (String name : row.namedSparse().keySet()) keys.add(SparseIndexKey.of(name));
         }
         return keys;
+    }
+
+    /** Returns whether an index serves the searches of a removed vector. */
+    static boolean isRemoved(PostingsKey<?> key, RemovedVectors removed) {
+        return switch (key) {
+            case SparseIndexKey _ ->
+                    removed.sparseNames().stream().map(SparseIndexKey::of).anyMatch(key::equals);
+            case MultivectorIndexKey multi -> removed.hasField(multi.field());
+            default -> false;
+        };
     }
 }

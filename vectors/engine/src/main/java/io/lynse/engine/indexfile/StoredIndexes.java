@@ -12,6 +12,7 @@ import io.lynse.engine.postings.IndexFile;
 import io.lynse.engine.postings.IndexRun;
 import io.lynse.engine.postings.PostingsKey;
 import io.lynse.files.Shortage;
+import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.net.ExponentialBackoff;
 import io.lynse.storage.dataset.ScrubRateLimiter;
 
@@ -111,6 +112,13 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     /** Replaces the declared indexes. Does not block. */
     public void declare(Set<PostingsKey<?>> keys) {
         if (wanted.declare(keys)) requestBuild(Duration.ZERO);
+    }
+
+    /** Deletes the indexes of removed vectors, and builds none again. Does not block. */
+    public void exclude(RemovedVectors removed) {
+        if (removed.isEmpty()) return;
+        wanted.exclude(key -> IndexKeys.isRemoved(key, removed));
+        requestBuild(Duration.ZERO);
     }
 
     @Override

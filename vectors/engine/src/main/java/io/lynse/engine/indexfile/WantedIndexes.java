@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which indexes the large segments of a collection get. A declared index is always wanted.
@@ -21,6 +22,7 @@ final class WantedIndexes<K> {
     static final Duration IDLE_MIN = Duration.ofMinutes(10);
 
     private Set<K> declared = Set.of();
+    private Predicate<K> excluded = _ -> false;
 
     // Both have the least recently used key first.
     private final LinkedHashMap<K, Long> usedAtNanos = new LinkedHashMap<>();
@@ -32,6 +34,11 @@ final class WantedIndexes<K> {
         declared = Set.copyOf(keys);
         usedAtNanos.keySet().removeAll(keys);
         return true;
+    }
+
+    /** Omits some indexes from {@link #all}, even if they are declared or added again. */
+    synchronized void exclude(Predicate<K> keys) {
+        excluded = keys;
     }
 
     synchronized boolean isDeclared(K key) {
@@ -79,6 +86,7 @@ final class WantedIndexes<K> {
         usedAtNanos.values().removeIf(used -> nowNanos - used > IDLE_MAX.toNanos());
         var all = new LinkedHashSet<>(declared);
         all.addAll(usedAtNanos.keySet());
+        all.removeIf(excluded);
         return all;
     }
 }
