@@ -18,9 +18,6 @@ final class SignSearch {
     /** A node is skipped if it misses the best k by this many standard deviations. */
     private static final double DEVIATIONS = 2;
 
-    /** The first beam is wider than on 8-bit codes, because the estimates mislead some steps. */
-    private static final int WIDENING_MIN = 2;
-
     private static final int WIDENING_MAX = 16;
 
     /** The number of rows that the disk reads in parallel. */
@@ -55,7 +52,7 @@ final class SignSearch {
         if (!CodeScorer.isSafe(Math.sqrt(GraphCodes.dot(query, query)))) return null;
         signs.fromQuery(query);
         codes.fromQuery(query);
-        for (long widening = WIDENING_MIN; widening <= WIDENING_MAX; widening *= 2) {
+        for (long widening = 1; widening <= WIDENING_MAX; widening *= 2) {
             int beam = Math.clamp(widening * limits.beam(), 1, Integer.MAX_VALUE);
             int visitsMax = Math.clamp(widening * limits.visitsMax(), 1, Integer.MAX_VALUE);
             var filter =
