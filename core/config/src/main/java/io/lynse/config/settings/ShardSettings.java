@@ -143,7 +143,7 @@ public record ShardSettings(
                         defaultText = "up to 40% of the memory",
                         help =
                                 "Off-heap memory for all loaded HNSW and DiskANN graphs. A graph"
-                                        + " that does not fit is searched on disk. See [Memory for"
+                                        + " that does not fit stays mapped. See [Memory for"
                                         + " vectors](../operations/vector-memory.md).")
                 @Nullable DataSize graphMemory,
         @Setting(
@@ -163,9 +163,7 @@ public record ShardSettings(
         @Setting(
                         min = 0,
                         defaultText = "an eighth of the heap",
-                        help =
-                                "Heap for quantized, IVF and SPANN indexes, and for the graphs of"
-                                        + " named fields.")
+                        help = "Heap for quantized, IVF and SPANN indexes.")
                 @Nullable DataSize codeIndexMemory,
         @Setting(
                         min = 0,
