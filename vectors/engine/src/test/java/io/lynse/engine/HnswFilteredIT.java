@@ -3,7 +3,6 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.index.hnsw.GraphSearch;
-import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
@@ -15,7 +14,6 @@ import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
-import io.lynse.model.index.Metric;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;
@@ -137,14 +135,12 @@ class HnswFilteredIT {
             int[] candidates =
                     Objects.requireNonNull(
                             GraphSearch.candidates(
-                                    Objects.requireNonNull(
-                                            SegmentGraph.find(segment, null, Metric.L2)),
+                                    segment,
                                     query,
                                     stride == 2 ? BEAM : BEAM / 4,
                                     K,
                                     selected,
-                                    selected.cardinality(),
-                                    Float.POSITIVE_INFINITY));
+                                    selected.cardinality()));
             assertThat(IntStream.of(candidates)).allMatch(selected::get);
             found +=
                     nearest(query, vectors, selected)

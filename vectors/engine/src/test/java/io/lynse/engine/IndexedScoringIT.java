@@ -243,11 +243,19 @@ class IndexedScoringIT {
                                 ElementType.FLOAT32,
                                 mode,
                                 IndexParameters.NONE);
-        if (field != null) apply(new AttachmentChange.Define(field, false));
+        if (field != null)
+            apply(
+                    new AttachmentChange.Define(
+                            field.withIndex(IndexMode.flat(mode.metric()), IndexParameters.NONE),
+                            false));
         int indexed = set.base().count() - UNFLUSHED;
         for (int from = 0; from < indexed; from += 5_000)
             add(set, from, Math.min(indexed, from + 5_000), field);
-        if (field == null) engine.setIndex(id, mode);
+        if (field == null) {
+            engine.setIndex(id, mode);
+        } else {
+            apply(new AttachmentChange.Define(field, true));
+        }
         assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(indexed);
         engine.setDeleted(id, Ids.range(0, 200), true);
         add(set, indexed, indexed + UNFLUSHED, field);

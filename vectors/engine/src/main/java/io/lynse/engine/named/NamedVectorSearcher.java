@@ -151,9 +151,7 @@ public final class NamedVectorSearcher {
         private boolean scan(SegmentView segment, int partIndex, @Nullable FixedBitSet selected)
                 throws IOException {
             SegmentGraph graph = SegmentGraph.find(segment.reader(), field, metric);
-            if (graph != null
-                    && (Searcher.scansCodes(graph, query.options().k())
-                            || (graph.hasLinks() && allowsApproximation()))) {
+            if (graph != null && needsNoCopy(graph, selected)) {
                 searchGraph(new FieldPart(segment, field, graph), partIndex, selected);
                 return true;
             }
@@ -213,6 +211,14 @@ public final class NamedVectorSearcher {
                     index,
                     partIndex,
                     selected == null ? null : part.docs().ordinalsOf(selected));
+        }
+
+        /** Only a long scan of the full vectors is worth a directory and a packed copy. */
+        private boolean needsNoCopy(SegmentGraph graph, @Nullable FixedBitSet selected) {
+            return Searcher.scansCodes(graph, query.options().k())
+                    || (graph.hasLinks() && allowsApproximation())
+                    || (selected != null
+                            && selected.cardinality() < graph.docs().size() / SELECTIVE_DIVISOR);
         }
 
         private boolean allowsApproximation() {

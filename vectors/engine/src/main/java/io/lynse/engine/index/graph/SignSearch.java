@@ -1,6 +1,7 @@
 package io.lynse.engine.index.graph;
 
 import io.lynse.compute.ComputePool;
+import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.LongHeap;
@@ -52,7 +53,9 @@ final class SignSearch {
         if (!CodeScorer.isSafe(Math.sqrt(GraphCodes.dot(query, query)))) return null;
         signs.fromQuery(query);
         codes.fromQuery(query);
-        for (long widening = 1; widening <= WIDENING_MAX; widening *= 2) {
+        // Under inner product, long rows have large errors, and displace better ones from the beam.
+        int first = rows.metric() == Metric.IP ? 2 : 1;
+        for (long widening = first; widening <= WIDENING_MAX; widening *= 2) {
             int beam = Math.clamp(widening * limits.beam(), 1, Integer.MAX_VALUE);
             int visitsMax = Math.clamp(widening * limits.visitsMax(), 1, Integer.MAX_VALUE);
             var filter =
