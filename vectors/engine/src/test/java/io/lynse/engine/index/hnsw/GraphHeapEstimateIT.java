@@ -67,13 +67,13 @@ class GraphHeapEstimateIT {
                 int rows =
                         (int) (bytes / (GraphHeapEstimate.bytes(1_000_000, 2) / 1_000_000.0)) - 1;
                 CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
-                add(engine, id, rows - rows / 8);
+                add(engine, id, rows - rows / 4);
                 engine.setIndex(id, "HNSW-L2", 2, CANDIDATES);
-                awaitLinkedRows(engine, id, rows - rows / 8);
-                // Add more rows than the tail allows, so that a merge extends the existing graph.
+                awaitLinkedRows(engine, id, rows - rows / 4);
+                // Add enough rows for a merge to extend the existing graph.
                 // Use a single batch. Otherwise, a merge could start after the first batches and
                 // leave the rest in the tail permanently.
-                engine.bulkAdd(id, rows(rows / 8));
+                engine.bulkAdd(id, rows(rows / 4));
                 engine.engine().checkpoint();
                 awaitLinkedRows(engine, id, rows);
 
