@@ -50,23 +50,12 @@ public final class MemoryAccount {
 
     /** Reserves memory if both the account's limit and the parent limit allow it. */
     public boolean tryReserve(long bytes) {
-        return tryReserve(bytes, 0);
-    }
-
-    /**
-     * Like {@link #tryReserve(long)}, for memory that replaces other memory of this account.
-     *
-     * @param replacedBytes the memory that is released soon. The limits can be exceeded by this
-     *     much until then.
-     */
-    public boolean tryReserve(long bytes, long replacedBytes) {
         long before;
         do {
             before = used.get();
-            if (bytes - replacedBytes > bytesMax - before) return false;
+            if (bytes > bytesMax - before) return false;
         } while (!used.compareAndSet(before, before + bytes));
-        if (!crossesGranule(before, before + bytes) || pool.makeRoom(use, replacedBytes, true))
-            return true;
+        if (!crossesGranule(before, before + bytes) || pool.makeRoom(use, true)) return true;
         used.addAndGet(-bytes);
         return false;
     }
@@ -101,7 +90,7 @@ public final class MemoryAccount {
     }
 
     private void onChanged(long before, long after) {
-        if (after > before && crossesGranule(before, after)) pool.makeRoom(use, 0, false);
+        if (after > before && crossesGranule(before, after)) pool.makeRoom(use, false);
     }
 
     private boolean crossesGranule(long before, long after) {

@@ -125,26 +125,26 @@ public final class MemoryPool {
      * @param mayFail whether the caller gives its memory back after a failure. If so, nothing is
      *     evicted in vain.
      */
-    boolean makeRoom(MemoryUse use, long creditBytes, boolean mayFail) {
+    boolean makeRoom(MemoryUse use, boolean mayFail) {
         var totals = new Totals(use.region());
-        if (totals.free() + creditBytes >= 0) return true;
-        if (mayFail && totals.room(use) + creditBytes < 0) return false;
+        if (totals.free() >= 0) return true;
+        if (mayFail && totals.room(use) < 0) return false;
         for (Lifetime victims : List.of(Lifetime.CACHE, Lifetime.INDEX)) {
-            if (use.lifetime().displaces(victims)) evict(use.region(), victims, creditBytes);
+            if (use.lifetime().displaces(victims)) evict(use.region(), victims);
         }
         totals = new Totals(use.region());
-        return totals.free() + creditBytes >= 0 || totals.unusedGuarantee(use) >= 0;
+        return totals.free() >= 0 || totals.unusedGuarantee(use) >= 0;
     }
 
     /** Evicts from the largest accounts first. */
-    private void evict(MemoryRegion region, Lifetime victims, long creditBytes) {
+    private void evict(MemoryRegion region, Lifetime victims) {
         var candidates = new ArrayList<MemoryAccount>();
         for (WeakReference<MemoryAccount> reference : accounts) {
             MemoryAccount account = reference.get();
             if (account != null && account.isEvictable(region, victims)) candidates.add(account);
         }
         while (!candidates.isEmpty()) {
-            long excess = -new Totals(region).free() - creditBytes;
+            long excess = -new Totals(region).free();
             if (excess <= 0) return;
             MemoryAccount largest = candidates.getFirst();
             for (MemoryAccount account : candidates) {
@@ -157,7 +157,7 @@ public final class MemoryPool {
 
     /** Returns whether the parent limit is exceeded, and other uses will release memory soon. */
     boolean awaitsRelease(MemoryUse use) {
-        if (makeRoom(use, 0, false)) return false;
+        if (makeRoom(use, false)) return false;
         var totals = new Totals(use.region());
         return USES.stream()
                 .filter(other -> other != use && other.lifetime() == Lifetime.TRANSIENT)
