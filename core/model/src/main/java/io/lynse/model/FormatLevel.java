@@ -55,8 +55,14 @@ public final class FormatLevel {
      */
     public static final int VECTOR_STORAGE = 12;
 
+    /**
+     * Also generation tokens, drop records and the erasure of rows. Only the finalization of an
+     * upgrade starts them.
+     */
+    public static final int DATA_SAFETY = 13;
+
     /** The level of this build. */
-    public static final int CURRENT = VECTOR_STORAGE;
+    public static final int CURRENT = DATA_SAFETY;
 
     private FormatLevel() {}
 }

@@ -255,6 +255,7 @@ public final class FormatGate {
                             + " analyzed text";
             case FormatLevel.ATOMIC_LOADS -> "atomic restores and imports of collections";
             case FormatLevel.VECTOR_STORAGE -> "the removal of vectors, and indexes on disk";
+            case FormatLevel.DATA_SAFETY -> "drop records and the erasure of rows";
             case FormatLevel.LOKI -> "alert rules in LogQL, and ids of Loki entries";
             case FormatLevel.RESHARDING -> "resharding and changes of the replication factor";
             case FormatLevel.ROW_CHANGES ->

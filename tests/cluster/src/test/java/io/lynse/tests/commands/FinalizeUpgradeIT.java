@@ -76,7 +76,8 @@ class FinalizeUpgradeIT {
         try (Server fresh = Server.node(directory.resolve("a"))) {
             fresh.api().call("/create_database", Map.of("database_name", "first"));
         }
-        Files.delete(directory.resolve("a/finalized-" + FormatLevel.VECTOR_STORAGE));
+        for (int level = FormatLevel.VECTOR_STORAGE; level <= FormatLevel.CURRENT; level++)
+            Files.delete(directory.resolve("a/finalized-" + level));
         try (Server upgraded = node("a", store())) {
             assertThat(uploadsPacks(upgraded.api())).isTrue();
             assertThat(new Commands(upgraded.api()).run("status"))

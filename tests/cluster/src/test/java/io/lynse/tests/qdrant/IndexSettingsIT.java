@@ -122,7 +122,8 @@ class IndexSettingsIT {
         Path manifest = directory.resolve("snapshots/s/snapshot_manifest.json");
         assertThat(JsonMapper.shared().readTree(manifest).required("version").asInt()).isEqualTo(4);
 
-        Files.delete(directory.resolve("node/finalized-" + FormatLevel.VECTOR_STORAGE));
+        for (int level = FormatLevel.VECTOR_STORAGE; level <= FormatLevel.CURRENT; level++)
+            Files.delete(directory.resolve("node/finalized-" + level));
         try (Server upgraded = node()) {
             assertGated(upgraded);
         }

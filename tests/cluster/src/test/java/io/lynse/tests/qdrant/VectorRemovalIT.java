@@ -139,7 +139,8 @@ class VectorRemovalIT {
                     """
                             .formatted(sparse));
         }
-        Files.delete(directory.resolve("a/finalized-" + FormatLevel.VECTOR_STORAGE));
+        for (int level = FormatLevel.VECTOR_STORAGE; level <= FormatLevel.CURRENT; level++)
+            Files.delete(directory.resolve("a/finalized-" + level));
         try (Server node = node("a", Map.of())) {
             expect(node, "409 /remove_vector_field 'field_name':'f'");
             node.api().call("/cluster/finalize-upgrade", Map.of());
