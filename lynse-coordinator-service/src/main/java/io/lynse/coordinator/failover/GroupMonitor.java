@@ -19,7 +19,6 @@ import io.lynse.metadata.NodeNames;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
-import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +54,6 @@ final class GroupMonitor {
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long a host may take to create a new member before the member counts as unhealthy. */
-    private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
-
     /**
      * The minimum interval between reports to the leader about one node. It matches the leader's
      * fastest probe rate for a suspected node.
@@ -72,15 +67,8 @@ final class GroupMonitor {
     private final NodeStateChanges nodeChanges;
     private final Executor inbox;
     private final Consumer<GroupStatus> statusListener;
-    private final List<MemberImage> dueProbes = new ArrayList<>();
-    private boolean binding;
-    private final Deadline formationEnd = Deadline.after(CREATION_TIMEOUT);
-    private boolean formed;
-    private boolean hasData;
-    private boolean settled;
+    private final ProbeGate gate;
     private boolean loggedAsServing;
-    // By address: when the first probe failed, for a member that has never responded.
-    private final Map<String, Long> awaitedSinceNanos = new HashMap<>();
     // By address: since when a node has responded without being bound.
     private final Map<String, Long> unboundSinceNanos = new HashMap<>();
     private volatile String lastFailure = ""; // the error of the last failed promotion
@@ -107,6 +95,7 @@ final class GroupMonitor {
         this.context = context;
         this.threads = threads;
         this.core = core;
+        gate = new ProbeGate(core, System.nanoTime());
         this.nodeChanges = nodeChanges;
         this.inbox = inbox;
         this.statusListener = statusListener;
@@ -122,24 +111,13 @@ final class GroupMonitor {
                 || (core.hasProbedAll() && now - startNanos > context.detectionTime().toNanos());
     }
 
-    /** Returns whether the latest probes show a healthy group that has nothing to replicate. */
-    boolean isSettled() {
-        return settled;
+    ProbeGate gate() {
+        return gate;
     }
 
     /** Returns the time at which the monitor needs a tick. */
     long nextDue(long now) {
         return core.nextDue(now);
-    }
-
-    /**
-     * Skips a round of an idle cluster, and returns whether it did. The leader skips only groups
-     * without data, because a host poll cannot show that a single member hangs.
-     */
-    boolean trySkipRound(boolean isLeader, long now) {
-        if (isLeader && hasData) return false;
-        core.skipRound(now);
-        return true;
     }
 
     /** Schedules an early probe of the node, if it belongs to this group. */
@@ -154,54 +132,17 @@ final class GroupMonitor {
         return group.members().stream().anyMatch(member -> member.uri().equals(uri));
     }
 
-    /**
-     * Returns whether due probes should wait, at most for the next round. A member must fsync each
-     * assignment that it receives, so the leader completes its bindings first. During a formation,
-     * a standby leaves the delivery of the many assignments to the leader.
-     */
-    private boolean holdsProbes() {
-        return binding || (!formed && context.leadership().heldLease().isEmpty());
-    }
-
-    /** A formation lasts while new equal nodes bring their first replicas in sync. */
-    private void updateFormed() {
-        if (formed) return;
-        ClusterImage image = context.authority().image();
-        var groups = image.groups().values();
-        formed =
-                formationEnd.passed()
-                        || image.topology() == null
-                        || groups.stream()
-                                .anyMatch(
-                                        group ->
-                                                group.epoch().value() > 1
-                                                        || !group.floorLsn().equals(Lsn.NONE))
-                        || groups.stream()
-                                .allMatch(group -> group.activeMembers().equals(group.members()));
-    }
-
     /** Removes and returns the probes to send now. */
-    List<NodeProbe.Request> takeProbes(boolean roundStarted) {
-        if (dueProbes.isEmpty() || (!roundStarted && holdsProbes())) return List.of();
+    List<NodeProbe.Request> takeProbes(boolean isLeader, boolean roundStarted) {
         ClusterImage image = context.authority().image();
         ShardGroupImage group = image.group(id);
+        List<MemberImage> due = gate.takeProbes(group, isLeader, roundStarted);
+        if (due.isEmpty()) return List.of();
         var assignment =
                 new GroupAssignment(
                         image, group, context.coordinatorUri(), context.authority().owners());
-        var requests = new ArrayList<NodeProbe.Request>();
-        for (MemberImage due : dueProbes) requests.add(request(latest(due, group), assignment));
-        dueProbes.clear();
-        awaitedSinceNanos.keySet().removeIf(uri -> !hasMember(group, uri));
         unboundSinceNanos.keySet().removeIf(uri -> !hasMember(group, uri));
-        return requests;
-    }
-
-    /** The address may have been bound since the probe became due. */
-    private static MemberImage latest(MemberImage due, ShardGroupImage group) {
-        for (MemberImage member : group.members()) {
-            if (member.uri().equals(due.uri())) return member;
-        }
-        return due;
+        return due.stream().map(member -> request(member, assignment)).toList();
     }
 
     private NodeProbe.Request request(MemberImage member, GroupAssignment assignment) {
@@ -230,7 +171,6 @@ final class GroupMonitor {
     }
 
     private void onProposalCompleted() {
-        binding = false;
         handle(new GroupMonitorCore.Event.ProposalCompleted(), System.nanoTime());
     }
 
@@ -239,22 +179,24 @@ final class GroupMonitor {
     }
 
     private void handle(GroupMonitorCore.Event event, @Nullable CompletedProbe probed, long now) {
-        ShardGroupImage group = context.authority().image().group(id);
+        ClusterImage image = context.authority().image();
+        ShardGroupImage group = image.group(id);
         Optional<LeaseEpoch> lease = context.leadership().heldLease();
-        updateFormed();
         var actions = core.onEvent(event, group, lease, now);
+        gate.observe(event, image, group, now);
         if (probed != null) {
-            NodeStatus nodeStatus =
-                    isStarting(probed, now) ? status(probed).asUnknown() : status(probed);
+            boolean silent = probed.result() instanceof ProbeResult.Unresponsive;
+            boolean starting = gate.recordResult(probed.member(), silent, now);
+            NodeStatus nodeStatus = starting ? status(probed).asUnknown() : status(probed);
             publish(nodeStatus);
             NodeReport report = nodeStatus.report();
-            hasData |= report != null && (report.largestCollectionId() > 0 || report.hasStreams());
+            if (report != null && (report.largestCollectionId() > 0 || report.hasStreams()))
+                gate.recordData();
             context.health().recordReport(group, nodeStatus, now);
             if (nodeStatus.isHealthy() && probed.member().bound())
                 unboundSinceNanos.remove(probed.member().uri());
         }
-        settled = core.isSettled() && group.activeMembers().size() == group.members().size();
-        for (GroupMonitorCore.Action action : actions) execute(action, group, lease);
+        for (GroupMonitorCore.Action action : gate.filter(actions)) execute(action, group, lease);
         GroupStatus status = status(group, lease.isPresent());
         publish(status);
         statusListener.accept(status);
@@ -269,11 +211,10 @@ final class GroupMonitor {
     private void execute(
             GroupMonitorCore.Action action, ShardGroupImage group, Optional<LeaseEpoch> lease) {
         switch (action) {
-            case GroupMonitorCore.Action.Probe(MemberImage member) -> dueProbes.add(member);
-            case GroupMonitorCore.Action.Bind(String uri, NodeId node) -> {
-                binding = true;
-                threads.execute(() -> bind(uri, node, lease.orElseThrow()));
-            }
+            case GroupMonitorCore.Action.Probe _ ->
+                    throw new IllegalStateException("a probe bypassed the gate of " + id);
+            case GroupMonitorCore.Action.Bind(String uri, NodeId node) ->
+                    threads.execute(() -> bind(uri, node, lease.orElseThrow()));
             case GroupMonitorCore.Action.ProposePromotion(var promotion) ->
                     threads.execute(() -> promote(promotion, lease.orElseThrow()));
             case GroupMonitorCore.Action.SwitchOver(var next) ->
@@ -297,18 +238,9 @@ final class GroupMonitor {
         }
     }
 
-    /**
-     * Omits starting members. The leader would step down if another coordinator reached one first.
-     */
     private void requestPeerProbes(List<String> uris) {
-        List<String> lost =
-                uris.stream().filter(uri -> !awaitedSinceNanos.containsKey(uri)).toList();
-        if (lost.isEmpty()) return;
-        context.peers()
-                .broadcast(
-                        monitorEvent(
-                                new GroupMonitorCore.Event.ProbeRequested(
-                                        context.coordinatorUri(), lost)));
+        var request = new GroupMonitorCore.Event.ProbeRequested(context.coordinatorUri(), uris);
+        context.peers().broadcast(monitorEvent(request));
     }
 
     /** The leader usually finds a new node itself, so the report waits for the detection time. */
@@ -318,26 +250,6 @@ final class GroupMonitor {
                 < context.detectionTime().toNanos()) return;
         context.peers()
                 .sendToLeader(monitorEvent(new GroupMonitorCore.Event.NodeSeenByPeer(uri, node)));
-    }
-
-    /**
-     * Returns whether a silent hosted member may still be opening, or running cold code during a
-     * formation. The failure counts for its circuit breaker in either case.
-     */
-    private boolean isStarting(CompletedProbe probed, long now) {
-        String uri = probed.member().uri();
-        if (probed.result() instanceof ProbeResult.Unresponsive
-                && context.authority().image().topology() != null
-                && (awaitedSinceNanos.containsKey(uri) || context.health().node(uri).isEmpty())) {
-            long waitedNanos = now - awaitedSinceNanos.computeIfAbsent(uri, _ -> now);
-            if (probed.member().bound()
-                    ? !core.isUnhealthy(uri)
-                    : waitedNanos < CREATION_TIMEOUT.toNanos()) return true;
-        }
-        awaitedSinceNanos.remove(uri);
-        return probed.result() instanceof ProbeResult.Unresponsive
-                && !core.isUnhealthy(uri)
-                && !formed;
     }
 
     private CoordinatorPeers.Message monitorEvent(GroupMonitorCore.Event event) {

@@ -6,7 +6,6 @@ import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.AlignedTime;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -17,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -75,7 +75,7 @@ public final class MonitorScheduler implements AutoCloseable {
     private final Set<ShardGroupId> reconciling = ConcurrentHashMap.newKeySet();
     // Only the scheduler's thread uses these fields.
     private final NodeStateChanges nodeChanges = new NodeStateChanges();
-    private long nextFullRound = System.nanoTime();
+    private final ProbeRounds rounds;
 
     /**
      * Creates the scheduler.
@@ -94,6 +94,7 @@ public final class MonitorScheduler implements AutoCloseable {
         this.reconciler = reconciler;
         this.breakers = breakers;
         this.settings = settings;
+        rounds = new ProbeRounds(settings.interval(), idleDetector, System.nanoTime());
         for (ShardGroupId group : context.authority().image().groups().keySet()) {
             monitors.put(group, newMonitor(group));
         }
@@ -161,7 +162,7 @@ public final class MonitorScheduler implements AutoCloseable {
             while (!threads.isShutdown()) {
                 long now = System.nanoTime();
                 boolean roundStarted = now - nextRound >= 0;
-                if (roundStarted) nextRound = roundAfter(now);
+                if (roundStarted) nextRound = rounds.roundAfter(now);
                 sendDueProbes(roundStarted, now);
                 starting.removeIf(monitor -> monitor.hasFinishedFirstRound(start, now));
                 if (starting.isEmpty()) firstRound.countDown();
@@ -178,13 +179,6 @@ public final class MonitorScheduler implements AutoCloseable {
         }
     }
 
-    /**
-     * Aligns the rounds with the heartbeats and the host polls, at least half an interval apart.
-     */
-    private long roundAfter(long now) {
-        return AlignedTime.next(now + settings.interval().toNanos() / 2, settings.interval());
-    }
-
     /** All monitors get the same time, so that their next probes are due together. */
     private void sendDueProbes(boolean roundStarted, long now) {
         var probes = new ArrayList<NodeProbe.Request>();
@@ -192,28 +186,20 @@ public final class MonitorScheduler implements AutoCloseable {
                 roundStarted
                         ? new GroupMonitorCore.Event.RoundStarted()
                         : new GroupMonitorCore.Event.Tick();
-        boolean idleRound = roundStarted && startRound(now);
         boolean isLeader = context.leadership().heldLease().isPresent();
-        for (GroupMonitor monitor : monitors.values()) {
-            if (idleRound && monitor.trySkipRound(isLeader, now)) continue;
+        Collection<GroupMonitor> probing =
+                roundStarted
+                        ? rounds.start(monitors.values(), GroupMonitor::gate, isLeader, now)
+                        : monitors.values();
+        for (GroupMonitor monitor : probing) {
             runTask(
                     () -> {
                         if (roundStarted || now - monitor.nextDue(now) >= 0)
                             monitor.handle(event, now);
-                        probes.addAll(monitor.takeProbes(roundStarted));
+                        probes.addAll(monitor.takeProbes(isLeader, roundStarted));
                     });
         }
         if (!probes.isEmpty()) runTask(() -> context.probe().startAll(probes, settings.interval()));
-    }
-
-    /** Starts a round, and returns whether the host polls can replace its probes. */
-    private boolean startRound(long now) {
-        for (GroupMonitor monitor : monitors.values()) {
-            if (!monitor.isSettled()) idleDetector.reset();
-        }
-        if (idleDetector.isIdle(now) && now - nextFullRound < 0) return true;
-        nextFullRound = AlignedTime.next(now, IdleDetector.REFRESH_INTERVAL);
-        return false;
     }
 
     /** Waits for a task, at most until the given time, and runs the tasks that are queued then. */

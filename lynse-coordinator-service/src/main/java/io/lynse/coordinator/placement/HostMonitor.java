@@ -53,9 +53,6 @@ public final class HostMonitor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
-    /** A poll that replaces probes must fail early, so that the probes of a hung host start. */
-    private static final Duration IDLE_POLL_TIMEOUT = Duration.ofMillis(200);
-
     /**
      * The result of polling one host.
      *
@@ -272,12 +269,8 @@ public final class HostMonitor implements AutoCloseable {
                     .map(HostStatus::membersDigest)
                     .ifPresent(digest -> digests.put(host.name(), digest));
         }
-        if (digests.size() == hosts.size() && authority.quorumHealth().hasQuorum()) {
-            var poll = new IdleDetector.Poll(image.metaEpoch(), image.lease().epoch(), digests);
-            idleDetector().record(poll, System.nanoTime());
-        } else {
-            idleDetector().reset();
-        }
+        boolean hasQuorum = authority.quorumHealth().hasQuorum();
+        idleDetector().recordRound(image, digests, hasQuorum, System.nanoTime());
     }
 
     private boolean isRaftLeader(@Nullable HostImage host) {
@@ -340,10 +333,14 @@ public final class HostMonitor implements AutoCloseable {
 
     private HostContact poll(
             HostImage host, String clusterId, List<String> voters, HostContact before) {
+        IdleDetector.Attempt attempt = idleDetector().nextAttempt(pollTimeout, System.nanoTime());
         HostStatus status;
         try {
-            status = requestStatus(shards.host(host.uri()), clusterId, voters);
+            HostClient client = shards.host(host.uri());
+            Deadline deadline = Deadline.after(attempt.timeout());
+            status = client.poll(clusterId, voters, attempt.replacesProbes(), deadline);
         } catch (LynseException failure) {
+            if (idleDetector().recordFailure(attempt)) return poll(host, clusterId, voters, before);
             return before.failed(
                     failure.error().message(), failure.error().code(), settings, detectionTime);
         }
@@ -361,17 +358,6 @@ public final class HostMonitor implements AutoCloseable {
                 status,
                 "",
                 ReasonCode.NONE);
-    }
-
-    private HostStatus requestStatus(HostClient host, String clusterId, List<String> voters) {
-        if (idleDetector().isIdle(System.nanoTime())) {
-            try {
-                return host.poll(clusterId, voters, true, Deadline.after(IDLE_POLL_TIMEOUT));
-            } catch (LynseException slowOrDown) {
-                idleDetector().reset();
-            }
-        }
-        return host.poll(clusterId, voters, false, Deadline.after(pollTimeout));
     }
 
     private static HostLiveness livenessOf(HostStatus status, String clusterId) {

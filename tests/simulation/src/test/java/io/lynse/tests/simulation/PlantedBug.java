@@ -3,6 +3,7 @@ package io.lynse.tests.simulation;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.failover.ForcedPromotion;
 import io.lynse.coordinator.failover.GroupMonitorCore;
+import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.placement.PlacementAction;
@@ -23,6 +24,7 @@ import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.RequestKey;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -168,6 +170,30 @@ public class PlantedBug {
     /** Returns whether a snapshot is verified against its checksums before it is installed. */
     public boolean verifiesSnapshots() {
         return true;
+    }
+
+    /**
+     * Returns whether equal nodes probe in rounds, hold probes and become idle, as in production.
+     * The recorded seeds of the placement bugs rely on a schedule in which each probe is sent when
+     * it is due.
+     */
+    public boolean probesInRounds() {
+        return equals(NONE);
+    }
+
+    /** Returns whether a coordinator records that a group has data. */
+    public boolean recordsData() {
+        return true;
+    }
+
+    /** Returns the attempt with which a coordinator polls a host. */
+    public IdleDetector.Attempt pollAttempt(IdleDetector.Attempt attempt, Duration fullTimeout) {
+        return attempt;
+    }
+
+    /** Returns the digest that a coordinator compares with that of the previous poll. */
+    public long membersDigest(long digest) {
+        return digest;
     }
 
     public boolean requiresWitness() {

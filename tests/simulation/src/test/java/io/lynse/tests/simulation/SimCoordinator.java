@@ -2,6 +2,8 @@ package io.lynse.tests.simulation;
 
 import io.lynse.coordinator.failover.CandidateReport;
 import io.lynse.coordinator.failover.GroupMonitorCore;
+import io.lynse.coordinator.failover.ProbeRounds;
+import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.MetadataContact;
 import io.lynse.coordinator.routing.ReadAttempts;
@@ -50,6 +52,7 @@ public final class SimCoordinator {
     private ClusterImage image;
     private LeaseCore lease;
     private final Map<ShardGroupId, SimGroupMonitor> monitors = new LinkedHashMap<>();
+    private IdleDetector idleDetector = new IdleDetector();
     private boolean up;
     private boolean paused;
     private long incarnation;
@@ -134,14 +137,45 @@ public final class SimCoordinator {
                     () -> monitor.on(new GroupMonitorCore.Event.Tick()));
         }
         scheduleEvery(100 * World.MILLI, this::renew);
-        // Rounds only add probes. The seeds that detect planted bugs rely on the schedule without
-        // them.
-        if (image.topology() != null && simulation.bug.equals(PlantedBug.NONE)) {
-            var round = new GroupMonitorCore.Event.RoundStarted();
-            scheduleEvery(
-                    SimGroupMonitor.INTERVAL,
-                    () -> monitors.values().forEach(monitor -> monitor.on(round)));
-        }
+        if (probesInRounds()) startRoundsAndPolls();
+    }
+
+    boolean probesInRounds() {
+        return image.topology() != null && simulation.bug.probesInRounds();
+    }
+
+    /** Returns whether the host polls replace this coordinator's probes. */
+    public boolean isIdle() {
+        return idleDetector.isIdle(nanos());
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    private void startRoundsAndPolls() {
+        idleDetector = new IdleDetector();
+        var rounds =
+                new ProbeRounds(Duration.ofNanos(SimGroupMonitor.INTERVAL), idleDetector, nanos());
+        idleDetector.addListener(() -> schedule(0, () -> startRound(rounds)));
+        schedule(0, () -> repeatRounds(rounds));
+        schedule(0, new SimHostPolls(simulation, this, idleDetector)::pollAll);
+    }
+
+    private void repeatRounds(ProbeRounds rounds) {
+        startRound(rounds);
+        scheduleAt(rounds.roundAfter(nanos()), () -> repeatRounds(rounds));
+    }
+
+    private void startRound(ProbeRounds rounds) {
+        List<SimGroupMonitor> probing =
+                rounds.start(
+                        monitors.values(),
+                        SimGroupMonitor::gate,
+                        leaderEpoch().isPresent(),
+                        nanos());
+        world.counts.skippedRounds += monitors.size() - probing.size();
+        probing.forEach(monitor -> monitor.on(new GroupMonitorCore.Event.RoundStarted()));
     }
 
     public void crash() {
@@ -294,7 +328,7 @@ public final class SimCoordinator {
 
     /** Reports a "connection refused" error to the local group monitor and to the leader. */
     void suspect(ShardGroupId group, String uri) {
-        monitor(group).on(new GroupMonitorCore.Event.Suspected(uri));
+        onAlarm(group, new GroupMonitorCore.Event.Suspected(uri));
         sendToLeader(group, new GroupMonitorCore.Event.Suspected(uri));
     }
 
@@ -306,6 +340,11 @@ public final class SimCoordinator {
     /** Returns whether the latest probe of the URI got no response. */
     public boolean isUnresponsive(ShardGroupId group, String uri) {
         return monitor(group).isUnresponsive(uri);
+    }
+
+    private void onAlarm(ShardGroupId group, GroupMonitorCore.Event event) {
+        idleDetector.reset();
+        monitor(group).on(event);
     }
 
     private SimGroupMonitor monitor(ShardGroupId group) {
@@ -320,7 +359,7 @@ public final class SimCoordinator {
     }
 
     void sendTo(String other, ShardGroupId group, GroupMonitorCore.Event event) {
-        simulation.sendToCoordinator(address, other, receiver -> receiver.monitor(group).on(event));
+        simulation.sendToCoordinator(address, other, receiver -> receiver.onAlarm(group, event));
     }
 
     void sendToOthers(ShardGroupId group, GroupMonitorCore.Event event) {

@@ -4,6 +4,7 @@ import io.lynse.coordinator.failover.CandidateReport;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.failover.LogReport;
 import io.lynse.coordinator.failover.Observation;
+import io.lynse.coordinator.failover.ProbeGate;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -14,6 +15,7 @@ import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.MemberReport;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ final class SimGroupMonitor {
     private final Simulation simulation;
     private final ShardGroupId id;
     private final GroupMonitorCore core;
+    private final ProbeGate gate;
     // The latest report, by URI.
     private final Map<String, MemberReport> lastReports = new HashMap<>();
     // The result of the latest probe, by URI.
@@ -51,16 +54,44 @@ final class SimGroupMonitor {
                                 simulation.bug.probesImmediately(),
                                 simulation.bug.requiresWitness()),
                         simulation.bug.breakers(FAILURES));
+        gate = new ProbeGate(core, coordinator.nanos());
+    }
+
+    ProbeGate gate() {
+        return gate;
     }
 
     void on(GroupMonitorCore.Event event) {
         ShardGroupImage group = simulation.bug.groupSeenByMonitor(coordinator.group(id));
         List<GroupMonitorCore.Action> actions =
                 core.onEvent(event, group, coordinator.leaderEpoch(), coordinator.nanos());
-        for (GroupMonitorCore.Action action : simulation.bug.actions(core, group, event, actions)) {
-            execute(action, group);
-        }
+        actions = simulation.bug.actions(core, group, event, actions);
+        if (coordinator.probesInRounds()) actions = applyGate(event, group, actions);
+        for (GroupMonitorCore.Action action : actions) execute(action, group);
         scheduleTick();
+    }
+
+    private List<GroupMonitorCore.Action> applyGate(
+            GroupMonitorCore.Event event,
+            ShardGroupImage group,
+            List<GroupMonitorCore.Action> actions) {
+        long now = coordinator.nanos();
+        gate.observe(event, coordinator.image(), group, now);
+        if (event instanceof GroupMonitorCore.Event.Probed(String uri, Observation result)) {
+            for (MemberImage member : group.members()) {
+                if (member.uri().equals(uri))
+                    gate.recordResult(member, result instanceof Observation.Unresponsive, now);
+            }
+            boolean hasData =
+                    result instanceof Observation.Reported reported
+                            && reported.report().lastLsn().value() > 0;
+            if (hasData && simulation.bug.recordsData()) gate.recordData();
+        }
+        var passed = new ArrayList<>(gate.filter(actions));
+        boolean roundStarted = event instanceof GroupMonitorCore.Event.RoundStarted;
+        gate.takeProbes(group, coordinator.leaderEpoch().isPresent(), roundStarted)
+                .forEach(member -> passed.add(new GroupMonitorCore.Action.Probe(member)));
+        return passed;
     }
 
     /** Returns the member's response to the latest probe, or empty if there was none. */

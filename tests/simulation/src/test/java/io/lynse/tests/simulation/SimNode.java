@@ -116,6 +116,18 @@ public final class SimNode {
         return running().rows();
     }
 
+    /** Returns whether the log has ever had an entry. */
+    public boolean hasData() {
+        return disk.last() > 0;
+    }
+
+    /** Returns a hash of the state that a host reads without waking the member. */
+    long stateDigest() {
+        if (process == null) return 0;
+        MemberCore.InSyncMembers leading = leading();
+        return Objects.hash(applied(), leading == null ? 0 : leading.epoch().value());
+    }
+
     private SimProcess running() {
         return Objects.requireNonNull(process, address + " is not running");
     }

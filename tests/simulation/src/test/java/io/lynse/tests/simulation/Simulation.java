@@ -3,6 +3,7 @@ package io.lynse.tests.simulation;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
@@ -36,8 +37,8 @@ public final class Simulation {
 
     private static final long FAULT_PERIOD = 30 * World.SECOND;
     private static final long RECOVERY_PERIOD = 20 * World.SECOND;
-    private static final long CRASH_FAILOVER_MAX = 1_200 * World.MILLI;
-    private static final long HANG_FAILOVER_MAX = 3 * World.SECOND;
+    public static final long CRASH_FAILOVER_MAX = 1_200 * World.MILLI;
+    public static final long HANG_FAILOVER_MAX = 3 * World.SECOND;
 
     public final World world;
     public final SimNetwork network;
@@ -142,9 +143,14 @@ public final class Simulation {
      * Creates a cluster that has clients, but neither nodes nor coordinators. The caller adds them
      * and injects the faults.
      */
-    public Simulation(World world, PlantedBug bug, ClusterImage initial, int clientCount) {
+    public Simulation(
+            World world,
+            PlantedBug bug,
+            ClusterImage initial,
+            int clientCount,
+            boolean hasIdlePeriods) {
         this.world = world;
-        hasIdlePeriods = false;
+        this.hasIdlePeriods = hasIdlePeriods;
         this.bug = bug;
         network = new SimNetwork(world);
         crashRandom = world.randomSource("crashes amid effects");
@@ -377,6 +383,15 @@ public final class Simulation {
     /** Returns the node at the member's address, even if it has a different identity. */
     public @Nullable SimNode node(MemberImage member) {
         return nodes.get(member.uri());
+    }
+
+    /** Returns a hash of the state of a host's members. */
+    long membersDigest(HostImage host) {
+        long digest = 0;
+        for (SimNode node : nodes.values()) {
+            if (host.hosts(node.uri)) digest = 31 * digest + node.stateDigest();
+        }
+        return digest;
     }
 
     void sendToNode(String from, String uri, Consumer<SimNode> deliver) {

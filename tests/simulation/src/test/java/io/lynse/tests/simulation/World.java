@@ -33,6 +33,7 @@ public final class World {
         public long operations;
         public long faults;
         public long promotions;
+        public long skippedRounds; // rounds of a group that a host poll replaced
         long writesOverGroups;
         long partialWrites; // a subset of writesOverGroups
         long copiedDisks;

@@ -104,6 +104,9 @@ final class PlantedBugs {
         ALL.put("memberNameReused", PlacementBugs.MemberNameReused::new);
         ALL.put("retiredUnderOldFactor", PlacementBugs.RetiredUnderOldFactor::new);
         ALL.put("minimumStaysAtOne", PlacementBugs.MinimumStaysAtOne::new);
+        ALL.put("leaderSkipsData", IdleBugs.LeaderSkipsData::new);
+        ALL.put("slowIdlePoll", IdleBugs.SlowIdlePoll::new);
+        ALL.put("digestIgnored", IdleBugs.DigestIgnored::new);
         ALL.put("expireByOwnFile", RetentionBugs.ExpireByOwnFile::new);
         ALL.put("expireByOwnClock", RetentionBugs.ExpireByOwnClock::new);
         ALL.put("stampByOwnClock", RetentionBugs.StampByOwnClock::new);
@@ -151,6 +154,8 @@ final class PlantedBugs {
         PlantedBug bug = Objects.requireNonNull(ALL.get(name)).get();
         if (bug instanceof PlacementBugs.OnHosts) {
             HostSimulation.run(seed, bug, false);
+        } else if (bug instanceof IdleBugs.WhileIdle) {
+            HostSimulation.runIdle(seed, bug, false);
         } else if (bug instanceof RetentionBug retentionBug) {
             RetentionSimulation.run(seed, retentionBug, false);
         } else if (bug instanceof MembershipBug membershipBug) {

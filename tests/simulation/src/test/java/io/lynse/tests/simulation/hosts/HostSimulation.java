@@ -36,9 +36,11 @@ public final class HostSimulation {
     private static final long CONVERGENCE_TIME_MAX = 60 * World.SECOND;
     private static final long CHECK_INTERVAL = 250 * World.MILLI;
     private static final int CLIENTS = 2;
+    private static final int IDLE_FAULTS = 3;
 
     /** The event counts of a run. */
     static final class Statistics {
+        int idleFaults;
         int placed;
         int retired;
         int deleted;
@@ -54,7 +56,7 @@ public final class HostSimulation {
     final Statistics statistics = new Statistics();
     private final Map<String, SimHost> hosts = new TreeMap<>();
 
-    private HostSimulation(World world, PlantedBug bug) {
+    private HostSimulation(World world, PlantedBug bug, boolean idle) {
         RandomSource random = world.randomSource("host simulation");
         int replicationFactor = random.chance(0.1) ? 1 : 2 + random.below(2);
         int seedCount = random.chance(0.15) ? 1 + random.below(2) : 3 + random.below(2);
@@ -74,7 +76,8 @@ public final class HostSimulation {
                                 .apply(
                                         new MetadataRecord.FormatLevelRaised(
                                                 FormatLevel.RESHARDING)),
-                        CLIENTS);
+                        idle && random.chance(0.3) ? 0 : CLIENTS,
+                        idle);
         checks = new PlacementChecks(this);
         simulation.metadata.audit(checks::onCommand);
         for (int i = 0; i < seedCount; i++) addHost();
@@ -86,13 +89,32 @@ public final class HostSimulation {
      * @throws Violation if an invariant is violated
      */
     public static HostSimulation run(long seed, PlantedBug bug, boolean printTrace) {
-        var cluster = new HostSimulation(new World(seed, printTrace), bug);
+        var cluster = new HostSimulation(new World(seed, printTrace), bug, false);
         var operator = new SimOperator(cluster);
         var faults = new HostFaults(cluster, operator);
         faults.start();
         cluster.simulation.runFor(FAULT_PERIOD);
         faults.stop();
         cluster.checkRecovery(operator);
+        return cluster;
+    }
+
+    /**
+     * Runs one seed in which each fault begins in idle mode. Some seeds have no clients, so that
+     * the groups have no data.
+     *
+     * @throws Violation if an invariant is violated
+     */
+    public static HostSimulation runIdle(long seed, PlantedBug bug, boolean printTrace) {
+        var cluster = new HostSimulation(new World(seed, printTrace), bug, true);
+        var operator = new SimOperator(cluster);
+        var faults = new IdleFaults(cluster);
+        cluster.simulation.runFor(3 * World.SECOND);
+        cluster.checkRecovery(operator);
+        for (int i = 0; i < IDLE_FAULTS; i++) {
+            faults.injectOne();
+            cluster.checkRecovery(operator);
+        }
         return cluster;
     }
 

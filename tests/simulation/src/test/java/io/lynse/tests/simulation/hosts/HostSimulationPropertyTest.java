@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -27,22 +28,20 @@ class HostSimulationPropertyTest {
 
     @Test
     void noInvariantIsViolated() {
-        LongStream seeds = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
-        (TRACE ? seeds : seeds.parallel()).forEach(this::run);
-        failures.forEach(
-                (seed, cause) -> {
-                    System.out.println("seed " + seed + ": " + cause);
-                    if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
-                });
-        totals.forEach((label, total) -> System.out.printf("%-42s total %d%n", label, total));
-        System.out.println(
-                "hosts: " + (SEEDS - failures.size()) + " passed, " + failures.size() + " failed");
-        assertThat(failures.keySet()).as("failed seeds").isEmpty();
+        runSeeds("hosts", seed -> HostSimulation.run(seed, PlantedBug.NONE, TRACE));
         if (SEEDS < 10) return; // too few seeds for a meaningful total
         assertThat(totals.get("acknowledged writes")).isGreaterThan(20L * SEEDS);
         assertThat(totals.get("members deleted")).isGreaterThan(SEEDS / 2);
         assertThat(totals.get("factors raised")).isPositive();
         assertThat(totals.get("factors lowered")).isPositive();
+    }
+
+    @Test
+    void faultsInIdleModeAreDetectedInTime() {
+        runSeeds("idle hosts", seed -> HostSimulation.runIdle(seed, PlantedBug.NONE, TRACE));
+        if (SEEDS < 10) return; // too few seeds for a meaningful total
+        assertThat(totals.get("skipped rounds")).isGreaterThan(20L * SEEDS);
+        assertThat(totals.get("acknowledged writes")).isPositive();
     }
 
     @Test
@@ -54,9 +53,30 @@ class HostSimulationPropertyTest {
         return HostSimulation.run(seed, PlantedBug.NONE, false).simulation.world.hash();
     }
 
-    private void run(long seed) {
+    private void runSeeds(String name, LongFunction<HostSimulation> simulate) {
+        LongStream seeds = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+        (TRACE ? seeds : seeds.parallel()).forEach(seed -> run(seed, simulate));
+        failures.forEach(
+                (seed, cause) -> {
+                    System.out.println("seed " + seed + ": " + cause);
+                    if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
+                });
+        totals.forEach((label, total) -> System.out.printf("%-42s total %d%n", label, total));
+        System.out.println(
+                name
+                        + ": "
+                        + (SEEDS - failures.size())
+                        + " passed, "
+                        + failures.size()
+                        + " failed");
+        assertThat(failures.keySet()).as("failed seeds").isEmpty();
+    }
+
+    private void run(long seed, LongFunction<HostSimulation> simulate) {
         try {
-            HostSimulation run = HostSimulation.run(seed, PlantedBug.NONE, TRACE);
+            HostSimulation run = simulate.apply(seed);
+            count("faults in idle mode", run.statistics.idleFaults);
+            count("skipped rounds", run.simulation.world.counts.skippedRounds);
             count("events", run.simulation.world.counts.events);
             count("faults", run.simulation.world.counts.faults);
             count("promotions", run.simulation.world.counts.promotions);
