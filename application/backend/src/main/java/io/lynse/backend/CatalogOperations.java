@@ -142,6 +142,16 @@ public interface CatalogOperations {
     /** Returns a format level that can be used without preventing a rollback. Needs no I/O. */
     int enabledFormatLevel();
 
+    /** Returns the number of shard groups that store a collection, or 0 outside a cluster. */
+    default int shardCount(CollectionName name) {
+        return 0;
+    }
+
+    /** Returns the most shard groups that a collection can have, or 0 outside a cluster. */
+    default int shardsMax() {
+        return 0;
+    }
+
     /**
      * Updates this process's copy of the catalog to every acknowledged change. If the metadata is
      * unavailable, it returns after about a second and the copy stays as it is.

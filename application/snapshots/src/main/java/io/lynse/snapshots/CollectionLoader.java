@@ -67,12 +67,17 @@ final class CollectionLoader {
         properties.remove(CollectionProperties.RESTORING);
     }
 
-    /** Creates and fills the collection, and returns its id. */
-    CollectionId load() {
+    /**
+     * Creates and fills the collection, and returns its id.
+     *
+     * @param shards the number of shard groups, or 0 for the default
+     */
+    CollectionId load(int shards) {
+        CollectionSpec spec = definition.spec().withShards(shards);
         IndexMode mode = definition.indexMode();
         // Only the creation can give an approximate index to a collection without rows.
         IndexMode initialMode = source.rowCount() == 0 && !properties.isEmpty() ? mode : null;
-        CollectionId id = calls.get((_, deadline) -> create(initialMode, deadline)).id();
+        CollectionId id = calls.get((_, deadline) -> create(spec, initialMode, deadline)).id();
         for (VectorField field : definition.vectorFields()) {
             calls.run(
                     (_, deadline) ->
@@ -93,14 +98,15 @@ final class CollectionLoader {
         return id;
     }
 
-    private CollectionInfo create(@Nullable IndexMode mode, Deadline deadline) {
+    private CollectionInfo create(
+            CollectionSpec spec, @Nullable IndexMode mode, Deadline deadline) {
         CatalogOperations catalog = backend.catalog();
         if (mode == null || catalog.collectionExists(name))
-            return catalog.openCollection(name, definition.spec(), false, deadline);
+            return catalog.openCollection(name, spec, false, deadline);
         return catalog.createCollection(
                 name,
                 new io.lynse.model.CollectionDefinition(
-                        definition.spec(), mode, definition.indexParameters(), List.of(), Map.of()),
+                        spec, mode, definition.indexParameters(), List.of(), Map.of()),
                 deadline);
     }
 

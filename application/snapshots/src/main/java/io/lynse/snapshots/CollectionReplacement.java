@@ -56,12 +56,19 @@ final class CollectionReplacement {
     /** Fills the hidden collection, and removes it after a failure. */
     void load(CollectionSource source) {
         try {
-            loaded = new CollectionLoader(backend, calls, hidden, source).load();
+            loaded = new CollectionLoader(backend, calls, hidden, source).load(shards(source));
             loadedRows = source.rowCount();
         } catch (RuntimeException failed) {
             boolean _ = abandon();
             throw unchanged(failed);
         }
+    }
+
+    /** A replaced collection keeps its width. A new one gets the width of its source. */
+    private int shards(CollectionSource source) {
+        return catalog.collectionExists(name)
+                ? catalog.shardCount(name)
+                : Math.min(source.definition().spec().shards(), catalog.shardsMax());
     }
 
     /** Throws if {@link #commit} would be refused now, apart from an alias with the name. */

@@ -68,7 +68,7 @@ final class LiveCollection {
 
     CollectionDefinition definition() {
         return new CollectionDefinition(
-                spec(),
+                spec().withShards(backend.catalog().shardCount(name)),
                 start.info().indexMode(),
                 backend.catalog().indexParameters(name),
                 backend.vectorFields().listVectorFields(name),

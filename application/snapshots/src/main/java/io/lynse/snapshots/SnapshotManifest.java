@@ -106,6 +106,8 @@ record SnapshotManifest(String kind, List<Member> collections) {
         json.put("description", definition.spec().description());
         json.put("dimension", definition.spec().dimension());
         json.put("dtype", definition.spec().elementType().text());
+        // An older release ignores this key, and uses its default.
+        if (definition.spec().shards() > 0) json.put("shards", definition.spec().shards());
         json.put("index_mode", mode == null ? null : mode.text());
         json.put("index_parameters", definition.indexParameters().byName());
         json.put(
@@ -179,7 +181,10 @@ record SnapshotManifest(String kind, List<Member> collections) {
                                         rows == 0 ? 0 : 1,
                                         CollectionSpec.DIMENSION_MAX),
                         json.elementType("dtype"),
-                        json.textOrNull("description"));
+                        json.textOrNull("description"),
+                        json.get("shards") == null
+                                ? 0
+                                : (int) json.integer("shards", 1, Integer.MAX_VALUE));
         IndexMode mode = json.get("index_mode") == null ? null : indexMode(json);
         var definition =
                 new CollectionDefinition(

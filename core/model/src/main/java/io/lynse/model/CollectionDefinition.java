@@ -62,12 +62,7 @@ public record CollectionDefinition(
 
     public CollectionDefinition withShards(int shards) {
         return new CollectionDefinition(
-                new CollectionSpec(
-                        spec.dimension(), spec.elementType(), spec.description(), shards),
-                indexMode,
-                parameters,
-                vectorFields,
-                properties);
+                spec.withShards(shards), indexMode, parameters, vectorFields, properties);
     }
 
     private static LynseException invalid(String reason) {

@@ -35,6 +35,10 @@ public record CollectionSpec(
         this(dimension, elementType, description, 0);
     }
 
+    public CollectionSpec withShards(int count) {
+        return new CollectionSpec(dimension, elementType, description, count);
+    }
+
     /** Returns an error if this definition needs more shard groups than are available. */
     public Optional<LynseError> shardsError(int available) {
         if (shards <= available) return Optional.empty();

@@ -95,6 +95,16 @@ final class ClusterCatalog implements CatalogOperations {
     }
 
     @Override
+    public int shardCount(CollectionName name) {
+        return catalog.require(name).table().groups().size();
+    }
+
+    @Override
+    public int shardsMax() {
+        return authority.image().shardsMax();
+    }
+
+    @Override
     public IndexParameters indexParameters(CollectionName name) {
         CollectionImage collection = catalog.require(name);
         IndexMode mode = collection.indexMode();

@@ -37,7 +37,12 @@ import java.util.Set;
  */
 public final class ScopedBackend {
     private static final Set<String> WITHOUT_DATA =
-            Set.of("refresh", "requirePropertySupport", "requireFormatLevel", "enabledFormatLevel");
+            Set.of(
+                    "refresh",
+                    "requirePropertySupport",
+                    "requireFormatLevel",
+                    "enabledFormatLevel",
+                    "shardsMax");
 
     private ScopedBackend() {}
 
