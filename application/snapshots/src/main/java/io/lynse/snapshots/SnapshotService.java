@@ -9,6 +9,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.RemovedVectors;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -229,6 +230,8 @@ public final class SnapshotService {
                             + name
                             + "; restore under another name");
         }
+        RemovedVectors.of(source.definition().properties())
+                .requireSupportedAt(catalog.enabledFormatLevel());
         long rows = source.rowCount();
         requireWithin(from, "vector count", rows, "max_collection_vectors", settings.vectorsMax());
         requireWithin(
@@ -240,7 +243,9 @@ public final class SnapshotService {
         source.verify(calls);
     }
 
-    /** The level prevents a downgrade, so it is raised only for a verified source. */
+    /**
+     * The level prevents a rollback to release 0.4.0, so it is raised only for a verified source.
+     */
     private void requireLoadSupport() {
         catalog.requireFormatLevel(FormatLevel.ATOMIC_LOADS, calls.deadline());
     }

@@ -1,5 +1,8 @@
 package io.lynse.model;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+
 /**
  * The entry types and calls that a member supports. A coordinator uses a feature only if every
  * member has reported its level.
@@ -65,4 +68,22 @@ public final class FormatLevel {
     public static final int CURRENT = DATA_SAFETY;
 
     private FormatLevel() {}
+
+    /**
+     * Checks that a request may store data of a level. The first use of a feature starts a level
+     * below {@link #PACKS}. Only the finalization of an upgrade starts any other level.
+     *
+     * @param enabled the level that the cluster or the standalone node has reached
+     * @param feature names what needs the level, for the error message
+     * @throws LynseException Conflict if the level needs the finalization
+     */
+    public static void requireEnabled(int level, int enabled, String feature) {
+        if (level < PACKS || level <= enabled) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "a finalized upgrade is required for "
+                                + feature
+                                + "; upgrade every node, and run 'lynse cluster"
+                                + " finalize-upgrade'"));
+    }
 }

@@ -25,8 +25,9 @@ import java.util.function.ToIntBiFunction;
 
 /**
  * Applies {@link FormatPolicy} to the latest probe results, and records a confirmed level in the
- * metadata. The record lets a coordinator that starts while a member is down use the level.
- * Thread-safe.
+ * metadata. The record lets a coordinator that starts while a member is down use the level. A level
+ * that {@linkplain FormatLevel#requireEnabled needs the finalization} is refused with Conflict
+ * until then. Thread-safe.
  */
 public final class FormatGate {
     private static final Logger log = LoggerFactory.getLogger(FormatGate.class);
@@ -66,6 +67,7 @@ public final class FormatGate {
      * @throws LynseException Unavailable, with the member that prevents it
      */
     public void requireForEntries(int level, Set<ShardGroupId> targets, Deadline deadline) {
+        requireEnabled(level);
         requireMembers(level, targets, deadline);
         // Log streams need no record, because the members report whether they store any.
         if (level > FormatLevel.STREAMS && authority.image().formatLevel() < level)
@@ -118,6 +120,7 @@ public final class FormatGate {
      * @throws LynseException Unavailable, with the member, owner or coordinator that prevents it
      */
     public void requireForCommands(int level, Set<ShardGroupId> targets, Deadline deadline) {
+        requireEnabled(level);
         requireMembers(level, targets, deadline);
         if (authority.image().formatLevel() < level) record(level, deadline);
     }
@@ -125,6 +128,19 @@ public final class FormatGate {
     /** Like {@link #requireForCommands}, for all groups. */
     public void requireEverywhere(int level, Deadline deadline) {
         requireForCommands(level, authority.image().groups().keySet(), deadline);
+    }
+
+    /**
+     * Like {@link #requireForCommands}, for a level that the restored data of a group already uses.
+     * That data proves that the source was finalized, even if its stored metadata is older.
+     */
+    public void adoptRestoredLevel(int level, ShardGroupId group, Deadline deadline) {
+        requireMembers(level, Set.of(group), deadline);
+        if (authority.image().formatLevel() < level) record(level, deadline);
+    }
+
+    private void requireEnabled(int level) {
+        FormatLevel.requireEnabled(level, authority.image().formatLevel(), features(level));
     }
 
     private void requireMembers(int level, Set<ShardGroupId> targets, Deadline deadline) {

@@ -73,9 +73,9 @@ public final class RestoredCatalog {
         try {
             for (Command.ChangeProperties command : missingRemovals(image, catalog)) {
                 context.gate()
-                        .requireForCommands(
+                        .adoptRestoredLevel(
                                 FormatLevel.VECTOR_STORAGE,
-                                Set.of(group.id()),
+                                group.id(),
                                 Deadline.after(CALL_TIMEOUT));
                 context.commands().propose(command, Deadline.after(CALL_TIMEOUT));
             }

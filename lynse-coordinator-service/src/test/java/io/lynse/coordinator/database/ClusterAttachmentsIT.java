@@ -395,6 +395,27 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
     }
 
     @Test
+    void noRequestRaisesALevelThatNeedsTheFinalization() {
+        cluster.a.reportFormatLevel(FormatLevel.CURRENT);
+        cluster.b.reportFormatLevel(FormatLevel.CURRENT);
+        FormatGate gate = cluster.gate(cluster.authority);
+        var groups = cluster.authority.image().groups().keySet();
+        for (var group : groups)
+            await().until(() -> !gate.hasOutdatedMember(FormatLevel.CURRENT, group));
+        for (int level :
+                List.of(FormatLevel.PACKS, FormatLevel.VECTOR_STORAGE, FormatLevel.CURRENT)) {
+            assertThatError(() -> gate.requireEverywhere(level, deadline()))
+                    .isInstanceOf(LynseError.Conflict.class);
+            assertThat(gate.allowsEntries(level, groups)).isFalse();
+        }
+        assertThat(cluster.authority.commands())
+                .noneMatch(Command.RaiseFormatLevel.class::isInstance);
+
+        gate.adoptRestoredLevel(FormatLevel.VECTOR_STORAGE, groups.iterator().next(), deadline());
+        assertThat(gate.allowsEntries(FormatLevel.VECTOR_STORAGE, groups)).isTrue();
+    }
+
+    @Test
     void theRowLimitRefusesNewRowsButNotUpdates() {
         Backend limited =
                 cluster.backend(

@@ -1,9 +1,11 @@
 package io.lynse.shard.entry;
 
 import io.lynse.engine.Engine;
+import io.lynse.engine.apply.VectorOperation;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
@@ -22,14 +24,25 @@ public final class StandaloneWriter extends EntryWriter {
     }
 
     /**
-     * @throws LynseException Conflict if this node is a cluster member; Unavailable if it is
-     *     joining a cluster
+     * @throws LynseException Conflict if this node is a cluster member, or the entry needs a
+     *     finalized upgrade; Unavailable if it is joining a cluster
      */
     @Override
     CompletableFuture<ApplyResult> submit(
             ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        requireEnabledFormat(entry);
         return membership.appendStandalone(
                 epoch -> ApplyWaiter.submitRetaining(memory, () -> engine.submit(epoch, entry)));
+    }
+
+    /** Even a rejected entry would stay in the log, and prevent a rollback. */
+    private void requireEnabledFormat(ParsedEntry entry) {
+        if (!(entry.decoded().entry() instanceof VectorOperation operation)) return;
+        int level = operation.formatLevel();
+        if (level <= membership.finalizedLevel()) return;
+        membership.requireStandalone();
+        // A restored node has no marker for the level that its data uses.
+        FormatLevel.requireEnabled(level, engine.catalog().formatLevel(), "this request");
     }
 
     @Override

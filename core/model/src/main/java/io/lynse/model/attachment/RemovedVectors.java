@@ -180,11 +180,9 @@ public record RemovedVectors(Set<String> keys) {
 
     /** Throws Conflict if the enabled format level does not allow this removal. */
     public void requireSupportedAt(int formatLevel) {
-        if (isEmpty() || formatLevel >= FormatLevel.VECTOR_STORAGE) return;
-        throw new LynseException(
-                new LynseError.Conflict(
-                        "the removal of a vector needs a finalized upgrade; run `lynse cluster"
-                                + " finalize-upgrade`"));
+        if (isEmpty()) return;
+        FormatLevel.requireEnabled(
+                FormatLevel.VECTOR_STORAGE, formatLevel, "the removal of a vector");
     }
 
     /** Throws InvalidArgument if the main vector is removed. */

@@ -99,11 +99,7 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
      * @throws LynseException Conflict if they need a higher level
      */
     public void requireSupportedAt(int level) {
-        if (level >= formatLevel()) return;
-        throw new LynseException(
-                new LynseError.Conflict(
-                        "the index parameter on_disk requires a finalized upgrade; upgrade every"
-                                + " node, and run 'lynse cluster finalize-upgrade'"));
+        FormatLevel.requireEnabled(formatLevel(), level, "the index parameter on_disk");
     }
 
     /** Returns the values by name, in the order of {@link IndexParameter}. */

@@ -1,21 +1,33 @@
 package io.lynse.tests.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.backend.Backend;
 import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.engine.Engine;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.Ids;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.shard.entry.EncodedEntry;
+import io.lynse.shard.entry.StandaloneWriter;
+import io.lynse.shard.membership.NodeMembership;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.inprocess.ClusterJson;
 import io.lynse.tests.inprocess.FullDiskCluster;
 import io.lynse.tests.inprocess.OlderCluster;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
+import io.lynse.wire.Wire;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.PurgeVectors;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +95,53 @@ class FinalizeUpgradeIT {
             assertThat(new Commands(upgraded.api()).run("status"))
                     .contains("can run: 0.5.0", PENDING);
             assertFinalizes(upgraded);
+        }
+    }
+
+    @Test
+    void noRequestStartsAFormatOfTheNewRelease() throws IOException {
+        Map<String, ?> root = Map.of("lynse.snapshot-root", bucket.toString());
+        Map<String, String> name = Map.of("database_name", "d", "collection_name", "c");
+        var plain = RequestBodies.merge(name, Map.of("snapshot_path", "plain"));
+        var newer = RequestBodies.merge(name, Map.of("snapshot_path", "newer"));
+        try (Server source = node("source", root)) {
+            Api api = source.api();
+            FullDiskCluster.storeInOneShard(api, name);
+            api.call(
+                    "/create_vector_field",
+                    RequestBodies.merge(name, Map.of("field_name", "f", "dim", 1)));
+            api.call("/snapshot_collection", plain);
+            api.call("/remove_vector_field", RequestBodies.merge(name, Map.of("field_name", "f")));
+            api.call("/snapshot_collection", newer);
+        }
+        try (Server fresh = node("a", root)) {
+            fresh.api().call("/create_database", Map.of("database_name", "d"));
+        }
+        removeMarker();
+        try (Server upgraded = node("a", root)) {
+            Api api = upgraded.api();
+            assertThat(api.post("/restore_collection", newer).status()).isEqualTo(409);
+            assertThat(new Commands(api).run("status")).contains("can run: 0.4.0");
+
+            api.call("/restore_collection", plain);
+            var writer =
+                    new StandaloneWriter(
+                            upgraded.context().getBean(Engine.class),
+                            upgraded.context().getBean(NodeMembership.class));
+            var purge =
+                    PurgeVectors.newBuilder()
+                            .setCollectionId(1)
+                            .setIds(Wire.ids(Ids.of(1)))
+                            .addRemovedVectors("field.f")
+                            .build();
+            assertThatThrownBy(
+                            () ->
+                                    writer.write(
+                                            EncodedEntry.of(EntryType.PURGE_VECTORS, purge),
+                                            RequestMemory.unbounded(),
+                                            Deadline.after(Server.TIMEOUT)))
+                    .hasMessageContaining("finalize-upgrade");
+            assertThat(new Commands(api).run("status")).contains("can run: 0.5.0", PENDING);
         }
     }
 
