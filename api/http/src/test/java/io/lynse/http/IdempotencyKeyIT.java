@@ -143,6 +143,28 @@ class IdempotencyKeyIT {
         }
     }
 
+    @Test
+    void responseStatesWhetherTheKeyWasUsed() {
+        String header = "X-Lynse-Idempotency";
+        for (var used :
+                List.of(
+                        bulk("a"),
+                        json("/upsert", "{" + C + ",\"ids\":[7],\"vectors\":[[1]]}", "b"),
+                        json("/delete", "{" + C + ",\"ids\":[7]}", "c"))) {
+            ok(used);
+            assertThat(used.headers().allValues(header)).containsExactly("accepted");
+        }
+        assertThat(bulk().headers().allValues(header)).isEmpty();
+        for (var ignored :
+                List.of(
+                        json("/delete", "{" + C + ",\"where\":\"a = 1\"}", "d"),
+                        json("/compact", "{" + C + "}", "e"),
+                        json("/drop_collection", "{" + C + "}", "f"))) {
+            ok(ignored);
+            assertThat(ignored.headers().allValues(header)).containsExactly("ignored");
+        }
+    }
+
     private static long rows() {
         return server.params("/collection_shape", "{" + C + "}").get("shape").get(0).asLong();
     }

@@ -60,7 +60,8 @@ public final class ReplicatedWriter extends EntryWriter {
             ParsedEntry entry, RequestMemory memory, Deadline deadline) {
         EntryValidator.requireReplicable(entry);
         Lsn retrySince = conditions.retrySince();
-        if (retrySince != null && !engine.isWithinDeduplicationWindow(retrySince)) {
+        if ((retrySince != null && !engine.isWithinDeduplicationWindow(retrySince))
+                || isLateRetryWithKey(entry)) {
             CompletableFuture<ApplyResult> firstAttempt = engine.log().duplicateResult(entry);
             return firstAttempt == null
                     ? CompletableFuture.completedFuture(OUTSIDE_DEDUPLICATION_WINDOW)
@@ -70,6 +71,12 @@ public final class ReplicatedWriter extends EntryWriter {
                 () -> member.write(conditions.fence(), entry, memory, deadline);
         LeaseEpoch lease = conditions.lease();
         return lease == null ? write.get() : leases.runChange(lease, deadline, write);
+    }
+
+    private boolean isLateRetryWithKey(ParsedEntry entry) {
+        if (entry.decoded().digest() == 0) return false;
+        member.requirePrimary(conditions.fence());
+        return engine.log().isLateRetry(entry);
     }
 
     @Override

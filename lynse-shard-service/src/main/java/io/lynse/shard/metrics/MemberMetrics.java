@@ -146,6 +146,20 @@ public final class MemberMetrics implements MeterBinder {
                 node -> node.storage().rebuildMarker() != null ? 1 : 0,
                 "1 while this node's data is marked for a rebuild from another member's snapshot");
         bindLogMetrics(registry);
+        bindEngineGauge(
+                registry,
+                "lynse.idempotency.keys",
+                unlessQuarantined(node -> node.log().keyWindow().keys()),
+                "cached results of log entries that have an idempotency key");
+        Gauge.builder(
+                        "lynse.idempotency.window",
+                        engine,
+                        unlessQuarantined(
+                                node -> node.log().keyWindow().duration().toNanos() / 1e9))
+                .baseUnit("seconds")
+                .description("every idempotency key that was used within this time is still kept")
+                .tags(tags)
+                .register(registry);
         new StreamMetrics(streams, tags).bindTo(registry);
         bindEngineGauge(
                 registry,

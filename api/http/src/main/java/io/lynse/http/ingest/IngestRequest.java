@@ -76,7 +76,7 @@ public final class IngestRequest extends EventCollector {
         this.settings = settings;
         this.retryKeys = retryKeys;
         this.deadline = deadline;
-        key = IdempotencyHeader.key(http);
+        key = IdempotencyHeader.key(http, response);
         body = new IngestBody(http, key != null);
         pacer = ParsePacer.of(http);
         pacer.setDeadline(deadline);

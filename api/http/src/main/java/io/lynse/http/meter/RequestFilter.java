@@ -1,6 +1,7 @@
 package io.lynse.http.meter;
 
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 
@@ -44,6 +45,7 @@ public final class RequestFilter implements Filter {
         var httpResponse = (HttpServletResponse) response;
         long id = requests.incrementAndGet();
         httpResponse.setHeader(HttpErrors.REQUEST_ID, Long.toString(id));
+        IdempotencyHeader.markIgnored(http, httpResponse);
         long start = System.nanoTime();
         RouteMatch route = routes.resolve(http);
         boolean failed = true;

@@ -67,7 +67,7 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
         Class<?> type = parameter.getParameterType();
         if (type == Deadline.class) return context.deadline();
         HttpServletRequest request = request(web);
-        if (type == IdempotencyKey.class) return IdempotencyHeader.key(request);
+        if (type == IdempotencyKey.class) return IdempotencyHeader.key(request, response(web));
         if (type == RequestMemory.class) return BodyFilter.memory(request);
         if (type == QueryParameters.class)
             return new QueryParameters(request.getQueryString()).resolvingWith(catalog::resolve);
@@ -118,8 +118,7 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
             throw new IllegalStateException(type.getMethod() + " did not return an Envelope");
         }
         model.setRequestHandled(true);
-        HttpServletResponse response = web.getNativeResponse(HttpServletResponse.class);
-        if (response == null) throw new IllegalStateException("no servlet response");
+        HttpServletResponse response = response(web);
         if (request(web).getAttribute(ReadContext.class.getName())
                 instanceof ReadContext readContext) {
             ReadOptions.setHeaders(readContext, response);
@@ -127,6 +126,12 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
                 envelope.with("coverage", ReadOptions.coverage(readContext));
         }
         envelope.send(response, 512);
+    }
+
+    private static HttpServletResponse response(NativeWebRequest web) {
+        HttpServletResponse response = web.getNativeResponse(HttpServletResponse.class);
+        if (response == null) throw new IllegalStateException("no servlet response");
+        return response;
     }
 
     private static HttpServletRequest request(NativeWebRequest web) {

@@ -156,7 +156,7 @@ final class WriteServlets {
             if (vectors == null && textVectors.field(name) == null) throw json.missing("vectors");
             routeContext().limits().batch("ids", ids.size());
             if (ids.size() == 0) throw RouteContext.invalid("ids", "ids cannot be empty");
-            IdempotencyKey key = IdempotencyHeader.key(request);
+            IdempotencyKey key = IdempotencyHeader.key(request, response);
             if (vectors == null) {
                 if (fields == null) throw json.missing("fields");
                 if (fields.count() != ids.size()) {
@@ -232,7 +232,7 @@ final class WriteServlets {
                             items.vectors(),
                             items.ids(),
                             items.fields(),
-                            IdempotencyHeader.key(request),
+                            IdempotencyHeader.key(request, response),
                             request,
                             deadline);
             sendIds(response, name, written, returnIds);
@@ -273,7 +273,7 @@ final class WriteServlets {
                         writeBatch(
                                 name,
                                 new RowBatch(WriteKind.ADD, vectors, null, FieldBlock.NONE),
-                                IdempotencyHeader.key(request),
+                                IdempotencyHeader.key(request, response),
                                 request,
                                 deadline);
             }

@@ -8,6 +8,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
+import io.lynse.http.route.IdempotencyHeader;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.ResponseLimit;
 import io.lynse.http.route.RouteContext;
@@ -22,6 +23,9 @@ import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
@@ -64,9 +68,13 @@ final class TombstoneController {
             JsonObject body,
             @Nullable IdempotencyKey key,
             RequestMemory memory,
-            Deadline deadline) {
+            Deadline deadline,
+            HttpServletRequest request,
+            HttpServletResponse response) {
         Condition where = RequestValues.condition(body.textOrNull("where"));
         if (where == null) return setTombstones(body, true, key, deadline);
+        // The split into writes depends on the stored rows, so a retry cannot repeat it.
+        IdempotencyHeader.markIgnored(request, response);
         // The number of matching rows reveals field values.
         Caller.require(Access.READ, "Deleting by filter");
         CollectionName name = body.collection();

@@ -5,6 +5,8 @@ import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.storage.dedup.CachedResult;
+import io.lynse.storage.dedup.DeduplicationTable;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.integrity.ChecksumListener;
@@ -208,6 +210,22 @@ public final class ReplicatedLog {
      */
     public @Nullable CompletableFuture<ApplyResult> duplicateResult(ParsedEntry entry) {
         return pipeline.duplicateResult(entry.decoded());
+    }
+
+    /**
+     * Returns whether an entry repeats a write that has a cached result, but is too old to be
+     * recognized when the entry is applied. Such an entry must not be appended.
+     */
+    public boolean isLateRetry(ParsedEntry entry) {
+        Lsn last = wal.lastLsn();
+        CachedResult first =
+                applier.deduplicationTable()
+                        .findBeforeAppend(entry.decoded().writeId(), last.next());
+        return first != null && !DeduplicationTable.covers(first.lsn(), last);
+    }
+
+    public DeduplicationTable.KeyWindow keyWindow() {
+        return applier.deduplicationTable().keyWindow();
     }
 
     /** Sets the listener that is notified of every applied entry. There is at most one. */

@@ -147,7 +147,7 @@ public final class WritePipeline implements AutoCloseable {
     /** Returns whether an entry with this write id is in flight or in the deduplication table. */
     public boolean isKnownWriteId(WriteId id) {
         return applyThread.inFlight(id) != null
-                || applier.deduplicationTable().find(id, wal.lastLsn().next()) != null;
+                || applier.deduplicationTable().findBeforeAppend(id, wal.lastLsn().next()) != null;
     }
 
     /** Runs a task while {@link #submit} is blocked from appending. */
@@ -229,7 +229,8 @@ public final class WritePipeline implements AutoCloseable {
                     : rejected(new LynseError.KeyReused());
         }
         CachedResult cached =
-                applier.deduplicationTable().find(decoded.writeId(), wal.lastLsn().next());
+                applier.deduplicationTable()
+                        .findBeforeAppend(decoded.writeId(), wal.lastLsn().next());
         if (cached == null) return null;
         if (cached.isUnresolved()) {
             return rejected(

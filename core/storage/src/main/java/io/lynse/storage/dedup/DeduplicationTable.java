@@ -5,19 +5,30 @@ import io.lynse.storage.entry.WriteId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
- * Caches the results of the latest entries that have a write id, so that a retry receives the
- * original result and is not applied twice. The table is part of the applied state: it depends only
- * on the log, is saved with the catalog, and is equal on every member.
+ * Caches the results of entries that have a write id, so that a retry receives the original result
+ * and is not applied twice. The table is saved with the catalog. It has two windows:
  *
- * <p>A result is kept for {@link #WINDOW_LSNS} entries. The window is measured only in LSNs, so
- * that every member evicts a result at the same entry. The size of one result is bounded ({@link
- * CachedResult}), which bounds the table.
+ * <ul>
+ *   <li>Applying an entry sees the results of the previous {@link #WINDOW_LSNS} entries ({@link
+ *       #find}). This window depends only on the log, so all members and releases skip the same
+ *       entries.
+ *   <li>A request that is not yet appended also sees the same number of results with an idempotency
+ *       key, at any distance ({@link #findBeforeAppend}). This window only keeps a retry out of the
+ *       log. It may therefore differ between members, and it is shorter after release 0.5.0 or
+ *       older has written the catalog.
+ * </ul>
+ *
+ * <p>The size of one result is bounded ({@link CachedResult}), which bounds the table.
  *
  * <p>The table also records the LSNs of skipped entries ({@link #isSkipped}): duplicates, and
  * entries that a sealed collection rejected. A replay that starts before the catalog's LSN has
@@ -28,7 +39,7 @@ import java.util.TreeSet;
 public final class DeduplicationTable {
 
     /**
-     * The number of entries after which a result is evicted. It is not configurable, because all
+     * The number of entries for which applying sees a result. It is not configurable, because all
      * members must use the same value.
      */
     static final int WINDOW_LSNS = 65_536;
@@ -57,17 +68,35 @@ public final class DeduplicationTable {
         public static final Image EMPTY = new Image(List.of(), List.of());
     }
 
+    /**
+     * The idempotency keys in the table.
+     *
+     * @param duration the table has every key that was applied within this time. It is at most the
+     *     time since the table was loaded.
+     */
+    public record KeyWindow(int keys, Duration duration) {}
+
+    /** The time serves only {@link #keyWindow}, and never affects a result. */
+    private record KeyedResult(CachedResult result, long addedNanos) {}
+
     private final int windowLsns;
-    private final LinkedHashMap<WriteId, CachedResult> byId = new LinkedHashMap<>();
+    private final LongSupplier nanos;
+
+    // Both maps are in LSN order, and a write id is in at most one of them.
+    private final LinkedHashMap<WriteId, CachedResult> unkeyed = new LinkedHashMap<>();
+    private final LinkedHashMap<WriteId, KeyedResult> keyed = new LinkedHashMap<>();
     private final TreeSet<Lsn> skipped = new TreeSet<>();
+    private long keyWindowStartNanos;
 
     public DeduplicationTable(Image image) {
-        this(image, WINDOW_LSNS);
+        this(image, WINDOW_LSNS, System::nanoTime);
     }
 
-    public DeduplicationTable(Image image, int windowLsns) {
+    DeduplicationTable(Image image, int windowLsns, LongSupplier nanos) {
         this.windowLsns = windowLsns;
-        image.results().forEach(each -> byId.put(each.writeId(), each));
+        this.nanos = nanos;
+        keyWindowStartNanos = nanos.getAsLong();
+        image.results().forEach(this::add);
         skipped.addAll(image.skipped());
     }
 
@@ -76,26 +105,38 @@ public final class DeduplicationTable {
      * there is none or it has expired.
      */
     public synchronized @Nullable CachedResult find(WriteId id, Lsn at) {
-        if (id.equals(WriteId.NONE)) return null;
-        CachedResult found = byId.get(id);
+        CachedResult found = get(id);
         return found != null && at.value() - found.lsn().value() <= windowLsns ? found : null;
+    }
+
+    /**
+     * Like {@link #find}, but also returns older results with an idempotency key. Applying an entry
+     * must never depend on this method.
+     */
+    public synchronized @Nullable CachedResult findBeforeAppend(WriteId id, Lsn at) {
+        KeyedResult found = keyed.get(id);
+        return found != null ? found.result() : find(id, at);
     }
 
     /** Records an entry that was applied, or that is in the log and will be applied. */
     public synchronized void put(CachedResult result) {
         evictExpired(result.lsn());
-        if (result.writeId().equals(WriteId.NONE) || !result.isFinal()) return;
-        // An expired result may still be present; the new one must go to the end.
-        byId.remove(result.writeId());
-        byId.put(result.writeId(), result);
+        if (!result.writeId().equals(WriteId.NONE) && result.isFinal()) add(result);
     }
 
     /** Records the result of an entry whose application was deferred. */
     public synchronized void resolve(CachedResult result) {
-        CachedResult before = byId.get(result.writeId());
+        CachedResult before = get(result.writeId());
         if (before != null && before.isUnresolved() && before.lsn().equals(result.lsn())) {
-            byId.replace(result.writeId(), result);
+            unkeyed.replace(result.writeId(), result);
+            keyed.computeIfPresent(
+                    result.writeId(), (_, old) -> new KeyedResult(result, old.addedNanos()));
         }
+    }
+
+    public synchronized KeyWindow keyWindow() {
+        return new KeyWindow(
+                keyed.size(), Duration.ofNanos(nanos.getAsLong() - keyWindowStartNanos));
     }
 
     /** Records that an entry changed nothing, and that a replay must skip it. */
@@ -113,11 +154,36 @@ public final class DeduplicationTable {
     }
 
     public synchronized Image image() {
-        return new Image(List.copyOf(byId.values()), List.copyOf(skipped));
+        List<CachedResult> results =
+                Stream.concat(
+                                unkeyed.values().stream(),
+                                keyed.values().stream().map(KeyedResult::result))
+                        .sorted(Comparator.comparing(CachedResult::lsn))
+                        .toList();
+        return new Image(results, List.copyOf(skipped));
+    }
+
+    private @Nullable CachedResult get(WriteId id) {
+        KeyedResult found = keyed.get(id);
+        return found != null ? found.result() : unkeyed.get(id);
+    }
+
+    private void add(CachedResult result) {
+        // An expired result may still be present; the new one must go to the end.
+        unkeyed.remove(result.writeId());
+        keyed.remove(result.writeId());
+        if (result.digest() == 0) {
+            unkeyed.put(result.writeId(), result);
+            return;
+        }
+        keyed.put(result.writeId(), new KeyedResult(result, nanos.getAsLong()));
+        // An entry has at most one result, so the evicted one is also outside the window of LSNs.
+        if (keyed.size() > windowLsns)
+            keyWindowStartNanos = keyed.pollFirstEntry().getValue().addedNanos();
     }
 
     private void evictExpired(Lsn now) {
-        Collection<CachedResult> all = byId.values();
+        Collection<CachedResult> all = unkeyed.values();
         for (var oldest = all.iterator(); oldest.hasNext(); ) {
             if (now.value() - oldest.next().lsn().value() < windowLsns) return;
             oldest.remove();

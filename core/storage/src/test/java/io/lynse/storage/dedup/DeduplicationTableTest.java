@@ -16,16 +16,20 @@ import io.lynse.storage.entry.WriteId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 
 class DeduplicationTableTest {
 
     private static final WriteId A = new WriteId(1, 1);
     private static final WriteId B = new WriteId(2, 2);
 
+    private long nanos;
     private final DeduplicationTable table =
-            new DeduplicationTable(DeduplicationTable.Image.EMPTY, 10);
+            new DeduplicationTable(DeduplicationTable.Image.EMPTY, 10, () -> nanos);
 
     @Test
     void keepsResultForAWindowOfLsns() {
@@ -41,6 +45,45 @@ class DeduplicationTableTest {
         for (int i = 1; i <= 1000; i++) table.put(marked(new WriteId(7, i), i));
         assertThat(table.image().results()).hasSize(10);
         assertThat(table.image().results().getFirst().lsn()).isEqualTo(lsn(991));
+    }
+
+    @Test
+    void onlyKeysDisplaceKeys() {
+        table.put(keyed(A, 1));
+        for (int i = 2; i <= 100; i++) table.put(marked(new WriteId(7, i), i));
+        for (int i = 101; i <= 109; i++) table.put(keyed(new WriteId(7, i), i));
+        assertThat(table.findBeforeAppend(A, lsn(110))).isEqualTo(keyed(A, 1));
+        assertThat(table.image().results()).extracting(CachedResult::lsn).hasSize(11).isSorted();
+        table.put(keyed(B, 110));
+        assertThat(table.findBeforeAppend(A, lsn(111))).isNull();
+    }
+
+    /** A member of an older release has only the window of LSNs, and must skip the same entries. */
+    @Test
+    void applyingSeesExactlyTheWindowOfLsns() {
+        var random = new Random(1);
+        var applied = new HashMap<WriteId, CachedResult>();
+        for (int at = 1; at <= 5000; at++) {
+            var id = new WriteId(7, random.nextInt(40));
+            CachedResult expected = applied.get(id);
+            if (expected != null && at - expected.lsn().value() > 10) expected = null;
+            assertThat(table.find(id, lsn(at))).isEqualTo(expected);
+            if (expected != null) continue;
+            CachedResult result = random.nextInt(5) > 0 ? keyed(id, at) : marked(id, at);
+            applied.put(id, result);
+            table.put(result);
+        }
+    }
+
+    @Test
+    void keyWindowStartsAtTheLastEvictedKey() {
+        for (int i = 1; i <= 25; i++) {
+            nanos = i;
+            table.put(keyed(new WriteId(7, i), i));
+            int kept = Math.min(i, 10);
+            assertThat(table.keyWindow())
+                    .isEqualTo(new DeduplicationTable.KeyWindow(kept, Duration.ofNanos(kept)));
+        }
     }
 
     @Test
@@ -87,7 +130,7 @@ class DeduplicationTableTest {
         table.put(marked(A, 1));
         table.put(marked(B, 2));
         table.markSkipped(lsn(3));
-        var again = new DeduplicationTable(table.image(), 10);
+        var again = new DeduplicationTable(table.image(), 10, () -> nanos);
         assertThat(again.image()).isEqualTo(table.image());
     }
 
@@ -160,6 +203,10 @@ class DeduplicationTableTest {
                 return ids;
             }
         };
+    }
+
+    private static CachedResult keyed(WriteId id, long lsn) {
+        return new CachedResult(id, lsn(lsn), 1, new CachedResult.RowsMarked());
     }
 
     private static CachedResult marked(WriteId id, long lsn) {

@@ -127,6 +127,19 @@ class SnapshotRoutesIT {
     }
 
     @Test
+    void theResponseReportsAnIgnoredIdempotencyKey() throws IOException {
+        fill(rest, "keyed");
+        var response =
+                rest.send(
+                                "POST",
+                                "/collections/keyed/snapshots",
+                                Map.of("Idempotency-Key", "k"),
+                                new byte[0])
+                        .orFail("snapshot");
+        assertThat(response.headers().allValues("X-Lynse-Idempotency")).containsExactly("ignored");
+    }
+
+    @Test
     void aBadUploadChangesNothing() throws IOException {
         fill(rest, "kept");
         alias(rest, "kept", "kept-alias");

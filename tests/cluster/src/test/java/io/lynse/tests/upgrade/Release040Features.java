@@ -38,7 +38,9 @@ final class Release040Features implements AddedFeatures {
     /** A request with this many events of one host is spread, and seals its block. */
     private static final int BUSY_BATCH = 200;
 
-    /** The first idempotency keys must stay within a group's last 65,536 log entries. */
+    /**
+     * Members of release 0.5.0 or older keep the first keys only for 65,536 entries of any kind.
+     */
     private static final Duration WRITE_PAUSE = Duration.ofMillis(400);
 
     private final EqualCluster cluster;
