@@ -86,8 +86,8 @@ class QueryCancellationIT {
         PIPE(REGEX),
         LOGQL(REGEX),
         VECTOR(REGEX),
-        QDRANT_REST("w7"),
-        QDRANT_GRPC("w7");
+        QDRANT_REST("abcd abcd"),
+        QDRANT_GRPC("abcd abcd");
 
         final String text;
 
@@ -388,20 +388,19 @@ class QueryCancellationIT {
     }
 
     /**
-     * Each of 100 prefetches searches all texts for 100 words. No two have the same filter. The
-     * words start like the texts, because the JDK skips an absent first letter so fast that the
-     * query would end within seconds.
+     * Each of 100 prefetches searches all texts for 40 phrases. No two have the same filter. The
+     * texts have the words, but not in this sequence, so an index cannot exclude any of them.
      */
     private static String qdrantQuery() {
-        String words =
-                join(100, "{\"key\": \"text\", \"match\": {\"text\": \"abw%d\"}}"::formatted);
+        String phrase = "{\"key\": \"text\", \"match\": {\"phrase\": \"%s\"}}";
+        String phrases = join(40, i -> phrase.formatted("abcd ".repeat(2 + i)));
         String prefetches =
                 join(
                         100,
                         "{\"query\": [1, 0], \"filter\": {\"must_not\": [{\"has_id\": [100%d]}]}}"
                                 ::formatted);
         return "{\"prefetch\": [%s], \"query\": {\"fusion\": \"rrf\"}, \"filter\": {\"should\": [%s]}}"
-                .formatted(prefetches, words);
+                .formatted(prefetches, phrases);
     }
 
     private static byte[] qdrantMessage() {

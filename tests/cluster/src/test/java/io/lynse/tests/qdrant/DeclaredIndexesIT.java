@@ -90,7 +90,9 @@ class DeclaredIndexesIT {
                         PATH + "/snapshots/recover",
                         "{'location': 'file:///" + snapshot + "'}")
                 .orFail("recover");
-        eventually().until(() -> !files.containsAll(indexFiles(member)));
+        // The snapshot's scan can add an index of the ids to the replaced shard.
+        Path replaced = files.getFirst().getParent();
+        eventually().until(() -> indexFiles(member).stream().anyMatch(file -> !file.startsWith(replaced)));
         if (layout == Layout.EQUAL_NODE) checkResharding(deployment);
     }
 
