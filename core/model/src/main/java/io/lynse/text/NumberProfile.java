@@ -21,12 +21,15 @@ public final class NumberProfile {
     private static final Set<String> MISSING =
             Set.of("na", "n/a", "#n/a", "nan", "null", "none", "-", "\\n");
     private static final Pattern CODE = Pattern.compile("\\+?[0-9][0-9 ]*+");
+    private static final Pattern LIST = Pattern.compile("[0-9]++(?:,(?:0|[1-9][0-9]*+))++");
     private static final Pattern ADDRESS = Pattern.compile("[0-9]{1,3}(?:\\.[0-9]{1,3}){3}");
 
     private final Map<NumberForm, Example> forms = new EnumMap<>(NumberForm.class);
     private @Nullable Example firstStray;
     private long numbers;
     private long nonNumbers;
+    private boolean hasPossibleList;
+    private boolean hasCertainMark;
 
     /** Returns whether a trimmed cell means "no value" in a column that is not text. */
     public static boolean isMissing(String cell) {
@@ -54,6 +57,17 @@ public final class NumberProfile {
         if (form == NumberForm.NONE && firstStray == null && !CODE.matcher(cell).matches())
             firstStray = example;
         forms.putIfAbsent(form, example);
+        if (form == NumberForm.NONE || form == NumberForm.NEUTRAL) return;
+        if (LIST.matcher(cell).matches()) hasPossibleList = true;
+        else hasCertainMark = true;
+    }
+
+    /**
+     * Returns whether the commas in this column may separate integers, as in the ports 80,443. A
+     * cell such as 1,234.5 or 12,05 shows that they do not.
+     */
+    public boolean mayHaveLists(char delimiter) {
+        return delimiter == ',' && hasPossibleList && !hasCertainMark;
     }
 
     public @Nullable Example first(NumberForm form) {

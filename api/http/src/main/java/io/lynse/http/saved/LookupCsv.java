@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -95,8 +96,13 @@ final class LookupCsv {
         var names = new ArrayList<String>();
         var kept = new ArrayList<Integer>();
         var marks = new HashMap<Integer, DecimalMark>();
+        Predicate<NumberProfile> hasNumbers =
+                column ->
+                        column.isNumeric()
+                                && (options.decimalComma() != null
+                                        || !column.mayHaveLists(layout.delimiter()));
         Set<NumberForm> forms =
-                NumberProfile.formsOf(profiles.stream().filter(NumberProfile::isNumeric).toList());
+                NumberProfile.formsOf(profiles.stream().filter(hasNumbers).toList());
         for (int i = 0; i < width; i++) {
             String name = header.cells().get(i);
             if (name.isEmpty() && !hasValues.get(i)) continue;
@@ -107,7 +113,7 @@ final class LookupCsv {
                         "two columns have the name " + quote(name) + ". Rename one");
             names.add(name);
             kept.add(i);
-            if (profiles.get(i).isNumeric())
+            if (hasNumbers.test(profiles.get(i)))
                 marks.put(i, mark(profiles.get(i), forms, layout.delimiter(), options));
         }
         var table = new LookupTable.Builder(names);

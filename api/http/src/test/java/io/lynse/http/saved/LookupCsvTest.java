@@ -82,7 +82,7 @@ class LookupCsvTest {
                 "a,b/1,\"2/3,4      # line 2: the row has unbalanced quotes",
                 "a,b,a/1,2,3        # line 1: two columns have the name \"a\"",
                 "a;b/x;1,234        # line 2: the comma in \"1,234\"",
-                "a,b/x,\"1,234\"    # line 2: the comma in \"1,234\"",
+                "a,b/x,\"1,034\"    # line 2: the comma in \"1,034\"",
                 "a;b/x;1.234        # line 2: the point in \"1.234\"",
                 "a;b/x;1.5/y;2,5    # line 3: the comma in \"2,5\"",
                 "a/1/2/(45.5)       # line 4: \"(45.5)\"",
@@ -148,7 +148,9 @@ class LookupCsvTest {
                 "a,b/x,1 024 # 1024",
                 "a,b/x,1'024.5 # 1024.5",
                 "a,b/x,−45.5/y,NA # -45.5",
-                "a,b/0.5,\"1,234\" # 1234",
+                "a,b/0.5,\"1,034\" # 1034",
+                "a,b/x,\"12,5\"/y,\"3,05\" # 12.5",
+                "a;b/0.5;1,234 # 1234",
                 "a;b/0,5;1.234 # 1234",
                 "a|b/x|1.234 # 1.234"
             })
@@ -156,6 +158,13 @@ class LookupCsvTest {
         assertThat(rows(read(file.replace('/', '\n'))).get(1).get(1))
                 .isInstanceOfSatisfying(
                         Number.class, value -> assertThat(value.doubleValue()).isEqualTo(number));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"22,5432", "22", "25,465,587"})
+    void listsOfNumbersStayTextBetweenCommas(String other) {
+        String file = "ports,cost\n\"80,443\",1.234\n\"%s\",0.5".formatted(other);
+        assertThat(rows(read(file)).get(1)).containsExactly("80,443", 1.234);
     }
 
     @Test

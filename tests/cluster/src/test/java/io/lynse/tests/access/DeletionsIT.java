@@ -405,6 +405,30 @@ class DeletionsIT {
     }
 
     @Test
+    void anEmptyListOfExceptionsIsValidBesideALimit() throws IOException {
+        read(qdrant, "PUT /collections/chunks", "{'vectors': {'size': 1, 'distance': 'Dot'}}");
+        String points = "/collections/chunks/points";
+        String point = "{'id': %1$d, 'vector': [1], 'payload': {'doc': %1$d}}";
+        read(
+                qdrant,
+                "PUT " + points,
+                "{'points': [" + point.formatted(1) + "," + point.formatted(2) + "]}");
+
+        read(
+                qdrant,
+                "POST " + points + "/delete",
+                "{'filter': {'must': [{'key': 'doc', 'match': {'value': 1}}], 'must_not':"
+                    + " [{'has_id': []}]}}");
+
+        assertThat(
+                        read(qdrant, "POST " + points + "/scroll", "{}")
+                                .json()
+                                .findValuesAsString("doc"))
+                .containsExactly("2");
+        read(qdrant, "DELETE /collections/chunks", "");
+    }
+
+    @Test
     void anEmptyPartOfALongFilterIsRefused() throws IOException {
         String where = "n NOT IN () OR n IN (0" + ",1000000000".repeat(30_000) + ")";
         assertRefused(send(api, "POST /delete", "{~, 'where': '" + where + "'}"), "empty");

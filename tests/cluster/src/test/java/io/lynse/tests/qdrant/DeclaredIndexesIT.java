@@ -92,7 +92,11 @@ class DeclaredIndexesIT {
                 .orFail("recover");
         // The snapshot's scan can add an index of the ids to the replaced shard.
         Path replaced = files.getFirst().getParent();
-        eventually().until(() -> indexFiles(member).stream().anyMatch(file -> !file.startsWith(replaced)));
+        eventually()
+                .until(
+                        () ->
+                                indexFiles(member).stream()
+                                        .anyMatch(file -> !file.startsWith(replaced)));
         if (layout == Layout.EQUAL_NODE) checkResharding(deployment);
     }
 

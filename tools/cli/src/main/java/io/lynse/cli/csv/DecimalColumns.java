@@ -47,11 +47,18 @@ public final class DecimalColumns {
             }
             if (profile.isNumeric()) numeric.put(column, profile);
         }
-        Set<NumberForm> file = NumberProfile.formsOf(numeric.values());
+        Set<NumberForm> file =
+                NumberProfile.formsOf(
+                        numeric.values().stream()
+                                .filter(each -> !each.mayHaveLists(delimiter))
+                                .toList());
         numeric.forEach(
                 (column, profile) -> {
                     String name = names.getOrDefault(column, "");
-                    DecimalMark mark = given != null ? given : profile.mark(file, delimiter);
+                    DecimalMark mark =
+                            given != null || profile.mayHaveLists(delimiter)
+                                    ? given
+                                    : profile.mark(file, delimiter);
                     if (mark != null) {
                         // Without evidence, a later 1,234 must not become 1234.
                         if (given != null

@@ -213,6 +213,13 @@ class RecordFormatsTest implements RecordSink {
     }
 
     @Test
+    void listsOfNumbersStayAsTheyAreWritten() throws IOException {
+        read("time,ports\n1773479702,\"80,443\"\n1773479703,\"22,5432\"\n");
+        assertThat(texts.getFirst()).contains("80,443");
+        assertThat(notes).anyMatch(note -> note.contains("--decimal"));
+    }
+
+    @Test
     void anAmbiguousNumberStaysAsItIsWritten() throws IOException {
         read("time;n\n1773479702;1,234\n");
         read("time;n\n1773479702;1,234\n", "--decimal=comma");

@@ -14,7 +14,8 @@ import java.util.List;
  *
  * <p>Some empty parts match every value, such as a prefix. They are always refused. Others match
  * nothing, such as a list. They are refused unless they can only narrow the write. The constant
- * {@code true} is an explicit request for all rows.
+ * {@code true} is an explicit request for all rows. An empty list of exceptions is also valid
+ * beside a condition that selects rows.
  */
 final class EmptyParts {
     /** What a part that matches nothing does to the set of written rows. */
@@ -33,17 +34,22 @@ final class EmptyParts {
         }
     }
 
-    private EmptyParts() {}
+    /** Whether a condition beside the checked part selects rows. */
+    private final boolean isLimited;
 
-    static void refuse(Expression condition) {
-        check(condition, Effect.NARROWS);
+    private EmptyParts(boolean isLimited) {
+        this.isLimited = isLimited;
     }
 
-    private static void check(Expression part, Effect effect) {
+    static void refuse(Expression condition) {
+        new EmptyParts(false).check(condition, Effect.NARROWS);
+    }
+
+    private void check(Expression part, Effect effect) {
         switch (part) {
             case Expression.Not(var inner) -> check(inner, effect.negated());
-            case Expression.And(var parts) -> checkAll(parts, effect);
-            case Expression.Or(var parts) -> checkAll(parts, effect);
+            case Expression.And(var parts) -> within(part, effect).checkAll(parts, effect);
+            case Expression.Or(var parts) -> within(part, effect).checkAll(parts, effect);
             case Expression.AtLeast(long count, var parts) -> {
                 refuseIf(count == 0, "AT_LEAST with an empty requirement");
                 refuseIf(
@@ -101,7 +107,7 @@ final class EmptyParts {
         }
     }
 
-    private static void check(ElementTest test, Effect effect) {
+    private void check(ElementTest test, Effect effect) {
         switch (test) {
             case ElementTest.OneOf(var options, boolean negated, _) ->
                     checkList(options.isEmpty(), negated ? effect.negated() : effect);
@@ -119,16 +125,67 @@ final class EmptyParts {
         }
     }
 
-    private static void checkAll(List<Expression> parts, Effect effect) {
+    private EmptyParts within(Expression combination, Effect effect) {
+        if (isLimited || effect == Effect.UNKNOWN) return this;
+        return new EmptyParts(selects(combination, effect == Effect.WIDENS));
+    }
+
+    /** Returns whether a condition names wanted rows. A constant or an exception does not. */
+    private static boolean selects(Expression part, boolean negated) {
+        return switch (part) {
+            case Expression.Not(var inner) -> selects(inner, !negated);
+            case Expression.And(var parts) -> selects(parts, negated ? 1 : parts.size(), negated);
+            case Expression.Or(var parts) -> selects(parts, negated ? parts.size() : 1, negated);
+            case Expression.AtLeast(long count, var parts) ->
+                    !negated && selects(parts, count, false);
+            case Expression.AnyObject(_, var inner) -> !negated && selects(inner, false);
+            case Expression.AnyElement(_, ElementTest.OneOf(_, boolean except, _)) ->
+                    !except && !negated;
+            case Expression.Compare(var left, var operator, var right) ->
+                    (isRowValue(left) || isRowValue(right))
+                            && negated == (operator == Expression.Comparison.NOT_EQUAL);
+            case Expression.Constant _,
+                    Expression.NumericString _,
+                    Expression.Case _,
+                    Expression.Call _,
+                    Expression.Arithmetic _ ->
+                    false;
+            default -> !negated;
+        };
+    }
+
+    /** Returns whether a row that matches a number of the parts must match one that selects. */
+    private static boolean selects(List<Expression> parts, long required, boolean negated) {
+        long others = 0;
+        for (Expression part : parts) {
+            if (!selects(part, negated)) others++;
+        }
+        return others < required;
+    }
+
+    private static boolean isRowValue(Expression value) {
+        return switch (value) {
+            case Expression.Field _ -> true;
+            case Expression.Call(_, var arguments) ->
+                    arguments.stream().anyMatch(EmptyParts::isRowValue);
+            case Expression.Arithmetic(var left, _, var right) ->
+                    isRowValue(left) || isRowValue(right);
+            default -> false;
+        };
+    }
+
+    private void checkAll(List<Expression> parts, Effect effect) {
         for (Expression part : parts) check(part, effect);
     }
 
-    private static void checkValues(Expression... values) {
+    private void checkValues(Expression... values) {
         checkAll(List.of(values), Effect.UNKNOWN);
     }
 
-    private static void checkList(boolean isEmpty, Effect effect) {
-        refuseIf(isEmpty && effect != Effect.NARROWS, "a negated empty list");
+    private void checkList(boolean isEmpty, Effect effect) {
+        refuseIf(
+                isEmpty && effect != Effect.NARROWS && !isLimited,
+                "a negated empty list without a condition that selects rows");
     }
 
     private static boolean finds(String pattern, String text) {
