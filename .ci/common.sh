@@ -159,7 +159,7 @@ run_second_tier() { # OPTION...
 
 # Nodes that live for seconds start faster without the optimizing compiler.
 with_fast_start() {
-  LYNSE_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC' "$@"
+  LYNSE_JAVA_OPTS='-ea:io.lynse... -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC' "$@"
 }
 
 # check_demo MIN_RECALL [OPTION]...: checks the recall on the demo's last line. The speed is printed but not checked.

@@ -6,7 +6,7 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 work=$(mktemp -d)
 servers=()
-export LYNSE_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC'
+export LYNSE_JAVA_OPTS='-ea:io.lynse... -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC'
 
 fail() { echo "check.sh: $*" >&2; exit 1; }
 

@@ -72,7 +72,8 @@ public final class MemoryAccount {
     }
 
     public void release(long bytes) {
-        used.addAndGet(-bytes);
+        long after = used.addAndGet(-bytes);
+        assert after >= 0 : overdrawn(after);
     }
 
     /**
@@ -89,7 +90,12 @@ public final class MemoryAccount {
         pool.countRefusal(use);
     }
 
+    private String overdrawn(long balance) {
+        return use + " has released " + -balance + " bytes more than it held";
+    }
+
     private void onChanged(long before, long after) {
+        assert after >= 0 : overdrawn(after);
         if (after > before && crossesGranule(before, after)) pool.makeRoom(use, false);
     }
 
@@ -118,7 +124,8 @@ public final class MemoryAccount {
     }
 
     void releaseHeadroom(long bytes) {
-        usedHeadroom.addAndGet(-bytes);
+        long after = usedHeadroom.addAndGet(-bytes);
+        assert after >= 0 : overdrawn(after);
     }
 
     MemoryUse use() {

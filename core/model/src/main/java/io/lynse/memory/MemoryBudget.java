@@ -1,5 +1,7 @@
 package io.lynse.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
@@ -157,7 +159,8 @@ public final class MemoryBudget {
 
         private volatile long held;
 
-        /** The part of {@link #held} that is headroom. Guarded by this. */
+        /** The part of {@link #held} that is headroom. */
+        @GuardedBy("this")
         private long heldHeadroom;
 
         private volatile @Nullable MemoryHolder holder;
@@ -242,6 +245,7 @@ public final class MemoryBudget {
             return true;
         }
 
+        @GuardedBy("this")
         private boolean tryGrowInHeadroom(long more) {
             if (!hasHeadroom
                     || more > account.headroomBytes() - held
@@ -262,6 +266,7 @@ public final class MemoryBudget {
             account.release(less - fromHeadroom);
             heldHeadroom -= fromHeadroom;
             held -= less;
+            assert heldHeadroom <= held : "a share holds more headroom than memory";
             if (listed && held == 0) {
                 largeShares.remove(this);
                 listed = false;

@@ -1,5 +1,7 @@
 package io.lynse.compute;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.model.QueryControl;
 
 import org.jspecify.annotations.Nullable;
@@ -211,6 +213,7 @@ public final class CoreScheduler {
         return startable;
     }
 
+    @GuardedBy("this")
     private void expireLeases(Share share) {
         long now = nanoClock.getAsLong();
         for (int i = share.running.size() - 1; i >= 0; i--) {
@@ -220,6 +223,7 @@ public final class CoreScheduler {
         }
     }
 
+    @GuardedBy("this")
     private boolean grantNext(Share share, @Nullable Object deferredBatch, List<Task> startable) {
         CoreTicket next = freeCores(share) > 0 ? choose(share, deferredBatch) : null;
         if (next == null) return false;
@@ -262,13 +266,17 @@ public final class CoreScheduler {
     }
 
     private void publishCounts() {
+        assert queries.running.size() <= cores && builds.running.size() <= cores;
         queries.freeCores = freeCores(queries);
         queries.waitingCount = queries.waiting.size();
         builds.freeCores = freeCores(builds);
         builds.waitingCount = builds.waiting.size();
     }
 
+    @GuardedBy("this")
     private void grant(CoreTicket ticket) {
+        assert !ticket.hasCore : "a thread would hold two cores";
+        assert freeCores(ticket.share) > 0 : "no core is free";
         long now = nanoClock.getAsLong();
         ticket.share.running.add(ticket);
         ticket.grantedAtNanos = now;
@@ -277,6 +285,7 @@ public final class CoreScheduler {
         ticket.isWaiting = false;
     }
 
+    @GuardedBy("this")
     private void revoke(CoreTicket ticket) {
         if (!ticket.share.running.remove(ticket)) return;
         ticket.hasCore = false;

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.collection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
@@ -22,9 +24,14 @@ final class SharedConfirmations {
     private final ReentrantLock lock = new ReentrantLock(true);
     private final AtomicLong started = new AtomicLong();
 
-    // The outcome of the last finished read. Guarded by the lock.
+    // The outcome of the last finished read.
+    @GuardedBy("lock")
     private long finished;
+
+    @GuardedBy("lock")
     private @Nullable ClusterImage image;
+
+    @GuardedBy("lock")
     private @Nullable LynseException failure;
 
     SharedConfirmations(Function<Deadline, ClusterImage> read) {

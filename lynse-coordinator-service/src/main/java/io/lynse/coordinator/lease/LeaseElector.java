@@ -1,5 +1,7 @@
 package io.lynse.coordinator.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -51,15 +53,32 @@ public final class LeaseElector implements Leadership, AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Thread thread = Thread.ofPlatform().name("lease").daemon().unstarted(this::run);
 
-    // Guarded by this. No blocking call is made while holding the lock.
+    // No blocking call is made while holding the lock.
+    @GuardedBy("this")
     private final LeaseCore core;
+
+    @GuardedBy("this")
     private final CoordinatorLiveness liveness;
+
+    @GuardedBy("this")
     private @Nullable Command release; // proposed before any other command
+
+    @GuardedBy("this")
     private boolean closing;
+
+    @GuardedBy("this")
     private boolean waiting; // the thread only waits for the metadata, so an interrupt is safe
+
+    @GuardedBy("this")
     private LeaseImage.@Nullable Holder lastLeader;
+
+    @GuardedBy("this")
     private Optional<LeaseEpoch> lastHeldLease = Optional.empty();
+
+    @GuardedBy("this")
     private boolean duplicateLogged;
+
+    @GuardedBy("this")
     private String lastFailure = ""; // why the last proposal failed; empty if it succeeded
 
     /**
@@ -170,6 +189,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private LeaseStatus.@Nullable Leader leader(long now) {
         LeaseCore.ActiveLease running = core.activeLease(now).orElse(null);
         if (running == null) return null;
@@ -258,6 +278,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         return liveness.olderDuplicate(now).isEmpty() ? core.nextCommand(now) : Optional.empty();
     }
 
+    @GuardedBy("this")
     private void observe(ClusterImage image, long now) {
         core.observe(image.lease(), now);
         liveness.observe(image, now);
@@ -333,6 +354,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         if (changed) listeners.forEach(Runnable::run);
     }
 
+    @GuardedBy("this")
     private void logOtherCoordinators(long now) {
         LeaseImage.Holder leader =
                 core.activeLease(now).map(LeaseCore.ActiveLease::holder).orElse(null);

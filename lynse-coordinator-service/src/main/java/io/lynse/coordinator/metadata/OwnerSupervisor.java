@@ -1,5 +1,7 @@
 package io.lynse.coordinator.metadata;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
@@ -62,10 +64,16 @@ public final class OwnerSupervisor implements AutoCloseable {
     private volatile @Nullable CommittedOwners lastCommitted;
     private volatile OwnersStatus status = OwnersStatus.UNKNOWN;
     private volatile Map<String, String> machines = Map.of();
-    // The last logged status; guarded by changeLock.
+
+    // The last logged status.
+    @GuardedBy("changeLock")
     private OwnersStatus loggedStatus = OwnersStatus.UNKNOWN;
+
+    @GuardedBy("changeLock")
     private boolean wasDegraded;
-    // The time of each unresponsive owner's first failed poll; guarded by changeLock.
+
+    // The time of each unresponsive owner's first failed poll.
+    @GuardedBy("changeLock")
     private final Map<OwnerState.Owner, Long> unresponsiveSinceNanos = new HashMap<>();
 
     /**
@@ -238,6 +246,7 @@ public final class OwnerSupervisor implements AutoCloseable {
      * Returns whether the states that the host polls deliver show nothing to repair or to fence. A
      * change is never based on these states.
      */
+    @GuardedBy("changeLock")
     private boolean isSettled() {
         CommittedOwners committed = lastCommitted;
         if (committed == null) return false;
@@ -254,12 +263,14 @@ public final class OwnerSupervisor implements AutoCloseable {
         return diagnose(cluster, nodes, states).finding().change() == null && !status.isDegraded();
     }
 
+    @GuardedBy("changeLock")
     private PollResult poll() {
         ClusterImage cluster = image.get();
         Set<NodeAddress> nodes = nodes(cluster);
         return diagnose(cluster, nodes, query(nodes));
     }
 
+    @GuardedBy("changeLock")
     private PollResult diagnose(
             ClusterImage cluster, Set<NodeAddress> nodes, Map<String, OwnerState> states) {
         recordMachines(nodes, states);
@@ -315,6 +326,7 @@ public final class OwnerSupervisor implements AutoCloseable {
     }
 
     /** Records which owners failed this poll, and returns how long each has been unresponsive. */
+    @GuardedBy("changeLock")
     private Map<OwnerState.Owner, Duration> trackUnresponsive(
             CommittedOwners current, Map<String, OwnerState> states) {
         long now = System.nanoTime();
@@ -328,6 +340,7 @@ public final class OwnerSupervisor implements AutoCloseable {
         return durations;
     }
 
+    @GuardedBy("changeLock")
     private void logChanges(OwnersStatus current, ClusterImage cluster) {
         // One missed call is not worth a warning, so a problem must last for two rounds.
         boolean isUnconfirmed = current.isDegraded() && !wasDegraded;

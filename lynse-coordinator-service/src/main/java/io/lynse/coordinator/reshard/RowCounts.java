@@ -1,5 +1,7 @@
 package io.lynse.coordinator.reshard;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.model.CollectionId;
@@ -27,7 +29,7 @@ public final class RowCounts {
     private final CollectionInventory inventory;
     private volatile Map<CollectionId, Long> rows = Map.of();
 
-    /** Guarded by this. */
+    @GuardedBy("this")
     private Refresh last =
             new Refresh(
                     new CountDownLatch(0),

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.routing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.coordinator.routing.ReadKind.Workload;
 import io.lynse.error.LynseError;
 import io.lynse.model.QueryControl;
@@ -97,7 +99,9 @@ final class Hedges {
         private final Function<QueryControl, ReadOutcome<T>> second;
         private final QueryControl firstControl = new QueryControl();
         private final QueryControl secondControl = new QueryControl();
-        private @Nullable CompletableFuture<ReadOutcome<T>> hedge; // guarded by this
+
+        @GuardedBy("this")
+        private @Nullable CompletableFuture<ReadOutcome<T>> hedge;
 
         Race(HedgeBudget budget, long delayNanos, Function<QueryControl, ReadOutcome<T>> second) {
             this.budget = budget;

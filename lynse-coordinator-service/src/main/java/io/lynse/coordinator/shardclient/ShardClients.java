@@ -1,5 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -58,8 +60,11 @@ public final class ShardClients implements AutoCloseable {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Map<String, ShardClient> clients = new ConcurrentHashMap<>();
-    // By process address; guarded by this.
+
+    // By process address.
+    @GuardedBy("this")
     private final Map<NodeAddress, ManagedChannel> channels = new HashMap<>();
+
     private final Function<NodeAddress, ManagedChannel> channelFactory;
     private final HttpChannel.Resources http;
     private volatile Consumer<String> connectionLostListener = _ -> {};

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -24,8 +26,10 @@ final class SharedSearchCall extends ClientCall.Listener<NumberedSearchResult> {
     private final Map<Integer, CompletableFuture<NumberedSearchResult>> pending =
             new ConcurrentHashMap<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private int sent;
+
+    @GuardedBy("this")
     private boolean accepting = true;
 
     SharedSearchCall(ClientCall<NumberedSearch, NumberedSearchResult> call) {

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.upload;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseError;
@@ -61,8 +63,11 @@ public final class ImageUploader implements AutoCloseable {
     private volatile long upToDateNanos = System.nanoTime();
     private volatile String lastError = "";
 
-    private long checkedNanos = System.nanoTime(); // Guarded by uploadLock.
-    private long storedNanos = System.nanoTime(); // Guarded by uploadLock.
+    @GuardedBy("uploadLock")
+    private long checkedNanos = System.nanoTime();
+
+    @GuardedBy("uploadLock")
+    private long storedNanos = System.nanoTime();
 
     public ImageUploader(
             ConfiguredStore configured,
@@ -154,6 +159,7 @@ public final class ImageUploader implements AutoCloseable {
         claims.get().requireValid();
     }
 
+    @GuardedBy("uploadLock")
     private StoredImage update(ObjectStore target, LeaseEpoch lease, boolean immediately) {
         requireValidClaims();
         // A failed PUT may have taken effect, so the store is read again after a failure.
@@ -187,6 +193,7 @@ public final class ImageUploader implements AutoCloseable {
     }
 
     /** Sends at most one request per check interval. */
+    @GuardedBy("uploadLock")
     private boolean hasVanished(ObjectStore target, StoredImage image) {
         if (System.nanoTime() - checkedNanos < checkInterval.toNanos()) return false;
         checkedNanos = System.nanoTime();

@@ -1,5 +1,7 @@
 package io.lynse.shard.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -24,8 +26,10 @@ final class ColdIndexes {
     private final Engine engine;
     private volatile List<Long> known = List.of();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(null);
+
+    @GuardedBy("this")
     private Deadline expiry = Deadline.after(Duration.ZERO);
 
     ColdIndexes(Engine engine) {

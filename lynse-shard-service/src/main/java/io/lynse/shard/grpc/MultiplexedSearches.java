@@ -1,5 +1,7 @@
 package io.lynse.shard.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.GrpcErrors;
@@ -36,10 +38,16 @@ final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
 
     private final QueryControl call = new QueryControl();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private int received;
+
+    @GuardedBy("this")
     private int finished;
+
+    @GuardedBy("this")
     private boolean halfClosed;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /**
@@ -126,6 +134,7 @@ final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
         closed = true;
     }
 
+    @GuardedBy("this")
     private void completeIfFinished() {
         if (closed || !halfClosed || finished < received) return;
         closed = true;

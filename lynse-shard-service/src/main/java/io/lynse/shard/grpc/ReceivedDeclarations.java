@@ -1,5 +1,7 @@
 package io.lynse.shard.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.engine.Engine;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionProperties;
@@ -15,7 +17,10 @@ import java.util.Map;
  */
 final class ReceivedDeclarations {
     private final Engine engine;
-    private long metaEpoch; // Guarded by this.
+
+    @GuardedBy("this")
+    private long metaEpoch;
+
     private volatile long hash;
 
     ReceivedDeclarations(Engine engine) {

@@ -1,5 +1,7 @@
 package io.lynse.shard.membership;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
@@ -42,9 +44,13 @@ public final class LeaseGate {
 
     private final Progress log;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private LeaseEpoch latest = LeaseEpoch.NONE;
+
+    @GuardedBy("this")
     private int runningChanges; // running changes under the latest lease
+
+    @GuardedBy("this")
     private int runningEarlierChanges;
 
     public LeaseGate(Progress log) {
@@ -115,6 +121,7 @@ public final class LeaseGate {
         return started.whenComplete((done, failed) -> leave(lease));
     }
 
+    @GuardedBy("this")
     private void enter(LeaseEpoch lease, Deadline deadline) {
         observe(lease);
         rejectIfSuperseded(lease);
@@ -140,6 +147,7 @@ public final class LeaseGate {
                 new LynseError.Unavailable("this node is stopping", RETRY_AFTER), interrupted);
     }
 
+    @GuardedBy("this")
     private void rejectIfSuperseded(LeaseEpoch lease) {
         if (lease.equals(latest)) return;
         throw new LynseException(

@@ -1,5 +1,7 @@
 package io.lynse.shard.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.RequestResult;
 
@@ -29,9 +31,13 @@ final class SharedConfirmations {
 
     private final LongSupplier nanos;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable Request sent;
+
+    @GuardedBy("this")
     private long sentAtNanos;
+
+    @GuardedBy("this")
     private @Nullable Request next;
 
     SharedConfirmations(LongSupplier nanos) {
@@ -48,6 +54,7 @@ final class SharedConfirmations {
         return joined.result;
     }
 
+    @GuardedBy("this")
     private void sendNext() {
         Request request = next;
         sent = request;

@@ -117,6 +117,7 @@ public final class MemberLog {
      */
     boolean submitUpTo(Lsn upTo) {
         if (upTo.compareTo(submitted) <= 0) return false;
+        assert upTo.compareTo(last()) <= 0 : "LSN " + upTo + " is committed beyond " + history;
         submitted = upTo;
         return true;
     }
@@ -162,6 +163,7 @@ public final class MemberLog {
     }
 
     void applied(Lsn lsn, @Nullable RequestKey id, Outcome outcome) {
+        assert lsn.compareTo(last()) <= 0 : "LSN " + lsn + " is applied beyond " + history;
         applied = EpochHistory.max(applied, lsn);
         if (id == null) return;
         unapplied.remove(lsn);

@@ -454,6 +454,9 @@ final class Primary {
         if (!inSyncTracker.meetsMinimum()) commitLsn = EpochHistory.min(commitLsn, inherited);
         commitLsn = joining.limitCommit(commitLsn);
         if (commitLsn.compareTo(committed) <= 0) return;
+        assert commitLsn.compareTo(log.durable()) <= 0 : "committing before the local fsync";
+        assert log.history().lastEpoch().compareTo(fence.epoch()) <= 0
+                : "committing entries of a later primary";
         committed = commitLsn;
         inSyncTracker.updateFloorLsn(committed);
         if (log.submitUpTo(committed)) out.add(new Effect.Apply(committed));

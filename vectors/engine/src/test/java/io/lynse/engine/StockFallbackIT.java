@@ -128,6 +128,7 @@ class StockFallbackIT {
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "--enable-native-access=ALL-UNNAMED",
+                                "-ea:io.lynse...",
                                 "-Xmx256m",
                                 "-cp",
                                 System.getProperty("java.class.path")));

@@ -16,6 +16,7 @@ class SweepHeapIT {
         Process sweep =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-ea:io.lynse...",
                                 "-Xmx256m",
                                 "-cp",
                                 System.getProperty("java.class.path"),

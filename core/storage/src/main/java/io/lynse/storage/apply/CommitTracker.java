@@ -104,6 +104,7 @@ public final class CommitTracker implements AutoCloseable {
     }
 
     void onTruncate(Lsn from) {
+        assert from.compareTo(committed()) > 0 : "truncating the committed LSN " + from;
         if (from.compareTo(durable) <= 0) durable = new Lsn(from.value() - 1);
     }
 

@@ -1,5 +1,7 @@
 package io.lynse.storage.checkpoint;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.apply.AppliedState;
@@ -80,13 +82,18 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private long periodBytes; // applied since the last check for the end of a burst
     private boolean burstCheckScheduled;
     private boolean stopped;
-    private boolean unfinished; // The last checkpoint failed. Guarded by the checkpoint lock.
+
+    @GuardedBy("checkpointLock")
+    private boolean unfinished; // The last checkpoint failed.
+
     private volatile BooleanSupplier diskFull = () -> false;
     private volatile BooleanSupplier diskLow = () -> false;
     private volatile boolean unpinRequested;
     private volatile boolean trimDisabled;
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
-    // The LSN that the last checkpoint covers. Guarded by checkpointLock.
+
+    // The LSN that the last checkpoint covers.
+    @GuardedBy("checkpointLock")
     private Lsn covered = Lsn.NONE;
 
     private final TaskGroup tasks;
@@ -153,7 +160,12 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
      * @param initialCovered the LSN that the checkpoint on disk covers
      */
     public void start(Lsn initialCovered) {
-        covered = initialCovered;
+        checkpointLock.lock();
+        try {
+            covered = initialCovered;
+        } finally {
+            checkpointLock.unlock();
+        }
         lock.lock();
         try {
             started = true;
@@ -300,6 +312,8 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
             while (!pin.test(written.image)) written = commit(applied);
             files.deleteDroppedDirectories(written.image.state().lsn(), leasedLsns());
             covered = coveredOnDisk(written.image.state(), written.flushedLsns);
+            assert covered.compareTo(written.image.state().lsn()) <= 0
+                    : "the log would be trimmed beyond the catalog";
             trim();
             deduplicationTable.discardSkippedUpTo(covered);
             unfinished = false;
@@ -329,6 +343,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     }
 
     /** Trims the log entries that no recovery, follower or pin needs. */
+    @GuardedBy("checkpointLock")
     private void trim() {
         if (trimDisabled) return;
         RetentionLimits limits = diskLow.getAsBoolean() ? retention.withoutFollowers() : retention;
@@ -343,10 +358,13 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return eraser.erasedLsn();
     }
 
+    @GuardedBy("checkpointLock")
     private WrittenCatalog commit(Source applied) {
         Lsn upTo = appliedLsn.get();
         files.prepareCommits(upTo);
         WrittenCatalog written = writeCatalog(applied);
+        assert written.image.state().lsn().compareTo(upTo) >= 0
+                : "a commit is ahead of the catalog";
         files.finishCommits();
         return written;
     }
@@ -369,6 +387,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
      */
     private record WrittenCatalog(Applier.Image image, Map<CollectionId, Lsn> flushedLsns) {}
 
+    @GuardedBy("checkpointLock")
     private WrittenCatalog writeCatalog(Source applied) {
         Applier.Image image = applied.capture();
         AppliedState state = image.state();

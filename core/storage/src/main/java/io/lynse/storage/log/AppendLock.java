@@ -1,5 +1,7 @@
 package io.lynse.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.model.cluster.Epoch;
 import io.lynse.storage.log.FrameHeader.EntryHeader;
 
@@ -18,7 +20,10 @@ final class AppendLock {
     private static final int VERSION_MAX = 0xFFFF;
 
     private final LogSettings settings;
+
+    @GuardedBy("lock")
     private final LogState state;
+
     private final ReentrantLock lock;
     // Signalled when the append lock is released or the log stops.
     private final Condition released;

@@ -6,13 +6,14 @@ import io.lynse.model.cluster.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tracks the last LSN of each epoch. Guarded by the log's lock. */
+/** Tracks the last LSN of each epoch. */
 final class EpochTable {
 
     private final List<EpochEnd> ends = new ArrayList<>();
 
     /** Records a newly appended entry. */
     void add(long epoch, long lsn) {
+        assert epoch >= last() : "epoch " + epoch + " follows " + ends;
         var end = new EpochEnd(new Epoch(epoch), new Lsn(lsn));
         if (!ends.isEmpty() && ends.getLast().epoch().value() == epoch) ends.removeLast();
         ends.add(end);

@@ -111,6 +111,8 @@ final class GroupCommitWriter {
      * while holding the lock.
      */
     void stopWaitingForDiskSpace() {
+        assert lock.isHeldByCurrentThread();
+
         retryOnDiskFull = false;
         work.signal();
     }

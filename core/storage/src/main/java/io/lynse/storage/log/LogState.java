@@ -89,11 +89,13 @@ final class LogState {
     }
 
     void advanceDurable(long lsn) {
+        assert lsn <= lastLsn : "LSN " + lsn + " is durable, but the log ends at " + lastLsn;
         durable = Math.max(durable, lsn);
     }
 
     /** Appends a frame of the next entry. The payload is copied. */
     void put(EntryHeader entry, int index, boolean last, ByteBuffer payload) {
+        assert entry.lsn() == lastLsn + 1 : "LSN " + entry.lsn() + " follows " + lastLsn;
         rollIfFull(FrameHeader.sizeFor(payload.remaining()), entry.lsn(), index);
         pending.add(active(), entry, index, last, durable, payload);
         recordedDurable = durable;
@@ -254,6 +256,7 @@ final class LogState {
      * starts.
      */
     void truncate(Segment segment, int offset, long lsn) {
+        assert lsn <= lastLsn + 1 : "a truncation would extend the log to LSN " + lsn;
         segment.truncate(offset);
         lastLsn = lsn - 1;
         durable = Math.min(durable, lastLsn);

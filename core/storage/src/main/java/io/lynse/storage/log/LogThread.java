@@ -82,6 +82,8 @@ final class LogThread {
     }
 
     void onAppend() {
+        assert lock.isHeldByCurrentThread();
+
         if (isBufferHalfFull()) work.signal();
     }
 
@@ -111,6 +113,8 @@ final class LogThread {
      * the future, not thrown, because the entry is already appended and may be on disk.
      */
     CompletableFuture<Lsn> sync(long lsn) {
+        assert lock.isHeldByCurrentThread();
+
         if (failure != null) return CompletableFuture.failedFuture(failure.copyForCaller());
         checkRunning();
         work.signal();
@@ -125,6 +129,8 @@ final class LogThread {
      * @return the waiters for the removed entries
      */
     List<Waiter> onTruncate(long lsn, long durableOnDiskMax) {
+        assert lock.isHeldByCurrentThread();
+
         durableOnDisk = Math.min(durableOnDisk, durableOnDiskMax);
         return syncs.takeFrom(lsn);
     }

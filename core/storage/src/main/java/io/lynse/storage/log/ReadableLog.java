@@ -1,5 +1,7 @@
 package io.lynse.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.model.cluster.Lsn;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,10 @@ import java.util.concurrent.locks.ReentrantLock;
 final class ReadableLog {
 
     private final LogDisk disk;
+
+    @GuardedBy("lock")
     private final LogState state;
+
     private final ReentrantLock lock;
 
     ReadableLog(LogDisk disk, LogState state, ReentrantLock lock) {

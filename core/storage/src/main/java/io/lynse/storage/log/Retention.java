@@ -1,5 +1,7 @@
 package io.lynse.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.log.RetainedRange.Hold;
@@ -24,7 +26,9 @@ public final class Retention {
 
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
 
+    @GuardedBy("lock")
     private final LogState state;
+
     private final LogThread thread;
     private final LogTruncator truncator;
     private final ReentrantLock lock;
@@ -231,6 +235,7 @@ public final class Retention {
         }
     }
 
+    @GuardedBy("lock")
     private RetainedRange decide(long now) {
         var claims = new ArrayList<RetentionClaim>();
         followers.forEach(

@@ -1,5 +1,7 @@
 package io.lynse.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.files.Shortage;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,8 @@ final class SegmentFiles {
         READY
     }
 
-    private Spare spare = Spare.NONE; // Guarded by this.
+    @GuardedBy("this")
+    private Spare spare = Spare.NONE;
 
     SegmentFiles(LogDisk disk, int capacityMax, Executor background) {
         this.disk = disk;
@@ -61,7 +64,7 @@ final class SegmentFiles {
      * Deletes incomplete files left by a crash, and returns the sequence numbers of the segments in
      * ascending order.
      */
-    List<Long> recover() throws IOException {
+    synchronized List<Long> recover() throws IOException {
         List<String> names = disk.list();
         for (String name : names) {
             if (name.endsWith(".tmp")) disk.delete(name);

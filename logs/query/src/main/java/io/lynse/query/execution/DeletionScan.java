@@ -91,7 +91,7 @@ final class DeletionScan {
     private final ScanThreads threads;
     private final QueryBudget budget;
 
-    // Guarded by this object while the scan threads run.
+    // The scan threads change these under this monitor, and the caller reads them between scans.
     private final List<ChunkMatches> found = new ArrayList<>();
     private long scanned;
     private long matches;

@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseException;
@@ -37,9 +38,13 @@ final class EventDeletion {
     private final @Nullable DeletionTarget target;
     private final Deadline deadline;
 
-    // Guarded by this object.
+    @GuardedBy("this")
     private final SortedMap<String, Long> counts = new TreeMap<>();
+
+    @GuardedBy("this")
     private final SortedMap<String, Throwable> failures = new TreeMap<>();
+
+    @GuardedBy("this")
     private long scanned;
 
     /**
@@ -57,6 +62,10 @@ final class EventDeletion {
                         Thread.ofVirtual().name("lynse-delete").factory())) {
             for (QueryShard shard : shards) threads.execute(() -> runGuarded(shard));
         }
+        return outcome();
+    }
+
+    private synchronized DeletionOutcome outcome() {
         var outcome = new DeletionOutcome(counts, scanned, null);
         return failures.isEmpty()
                 ? outcome
@@ -141,6 +150,7 @@ final class EventDeletion {
         }
     }
 
+    @GuardedBy("this")
     private QueryException incomplete(long events) {
         Throwable first = failures.firstEntry().getValue();
         QueryException.Code code =

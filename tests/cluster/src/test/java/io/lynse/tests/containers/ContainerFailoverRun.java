@@ -99,7 +99,7 @@ class ContainerFailoverRun {
                 .withNetworkAliases(name)
                 .withEnv(
                         "JDK_JAVA_OPTIONS",
-                        "-Xmx512m -XX:TieredStopAtLevel=1 -Dlynse.warm-up=false");
+                        "-ea:io.lynse... -Xmx512m -XX:TieredStopAtLevel=1 -Dlynse.warm-up=false");
     }
 
     private LynseContainer node(String name) {

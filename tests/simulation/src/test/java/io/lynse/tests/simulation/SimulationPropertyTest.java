@@ -140,6 +140,8 @@ class SimulationPropertyTest {
             return new Run.Passed(simulation.get().counts());
         } catch (RuntimeException violation) {
             return new Run.Failed(seed, violation);
+        } catch (AssertionError failed) {
+            return new Run.Failed(seed, new IllegalStateException(failed));
         }
     }
 

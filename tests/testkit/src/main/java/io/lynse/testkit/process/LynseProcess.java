@@ -3,6 +3,7 @@ package io.lynse.testkit.process;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.junit.ServerAssertions;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,7 @@ public final class LynseProcess implements AutoCloseable {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(120);
     private static final int TAIL_LINES = 40;
+    private static final String ENABLE_ASSERTIONS = "-ea:io.lynse...";
 
     /**
      * The launcher sizes memory from the machine. Tests set fixed sizes, so that they behave alike
@@ -116,8 +118,8 @@ public final class LynseProcess implements AutoCloseable {
         var command =
                 new ArrayList<>(
                         List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString()));
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                ENABLE_ASSERTIONS));
         command.addAll(arguments);
         return launch(name, directory, Map.of(), command);
     }
@@ -138,6 +140,8 @@ public final class LynseProcess implements AutoCloseable {
         builder.environment().put("LYNSE_JAVA_OPTS", FAST_START_OPTIONS);
         builder.environment().put("LYNSE_AUTO_PREPARE", "false");
         builder.environment().putAll(variables);
+        builder.environment()
+                .compute("LYNSE_JAVA_OPTS", (_, options) -> ENABLE_ASSERTIONS + " " + options);
         Process process = builder.start();
         RUNNING.add(process);
         process.onExit().thenAccept(RUNNING::remove);
@@ -242,6 +246,7 @@ public final class LynseProcess implements AutoCloseable {
             if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(name + " did not exit within " + timeout + ":\n" + tail());
             }
+            ServerAssertions.collect(output);
             return process.exitValue();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,7 @@
 package io.lynse.engine.cache;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.index.BudgetUsage;
 import io.lynse.engine.memtable.SegmentView;
@@ -129,8 +131,10 @@ public final class SegmentIndexCache implements AutoCloseable {
     private final LongAdder scannedRows = new LongAdder();
     private volatile boolean closed;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<Object, Map<SegmentIndexKey<?>, IndexEntry>> byCore = new HashMap<>();
+
+    @GuardedBy("this")
     private long refusals;
 
     /**
@@ -478,6 +482,7 @@ public final class SegmentIndexCache implements AutoCloseable {
         return false;
     }
 
+    @GuardedBy("this")
     private boolean reserveInPool(IndexEntry entry, long more) {
         return memory.tryReserve(more)
                 || (!entry.background
@@ -486,6 +491,7 @@ public final class SegmentIndexCache implements AutoCloseable {
     }
 
     /** Frees at least the given size from the least recently used idle entries, or nothing. */
+    @GuardedBy("this")
     private boolean evictIdle(long size) {
         List<IndexEntry> idle = finishedEntries().stream().filter(this::isIdle).toList();
         if (idle.stream().mapToLong(entry -> entry.bytes).sum() < size) return false;
@@ -497,12 +503,14 @@ public final class SegmentIndexCache implements AutoCloseable {
         evict(finishedEntries(), size);
     }
 
+    @GuardedBy("this")
     private void evict(List<IndexEntry> entries, long size) {
         long target = bytes() - size;
         for (int i = 0; i < entries.size() && bytes() > target; i++) remove(entries.get(i));
     }
 
     /** Returns the entries that are not being built, least recently used first. */
+    @GuardedBy("this")
     private List<IndexEntry> finishedEntries() {
         var finished = new ArrayList<IndexEntry>();
         for (Map<SegmentIndexKey<?>, IndexEntry> entries : byCore.values()) {
@@ -515,6 +523,7 @@ public final class SegmentIndexCache implements AutoCloseable {
         return finished;
     }
 
+    @GuardedBy("this")
     private void remove(IndexEntry entry) {
         Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(entry.id.core);
         if (entries != null && entries.remove(entry.id.key, entry)) memory.release(entry.bytes);

@@ -1,5 +1,7 @@
 package io.lynse.engine.postings;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
@@ -29,7 +31,8 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
     private final int size;
     private final int termCount;
 
-    private @Nullable LiveCounts liveCounts; // Guarded by this.
+    @GuardedBy("this")
+    private @Nullable LiveCounts liveCounts;
 
     InvertedIndex(int firstRow, int size, int termCount, int stride) {
         this.firstRow = firstRow;

@@ -1,5 +1,7 @@
 package io.lynse.engine.search;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.engine.index.BudgetUsage;
 import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.index.kernels.KernelWarmUp;
@@ -65,7 +67,10 @@ public final class QuantizedVectorCache implements AutoCloseable {
     private final MemoryAccount memory;
     private final AtomicLong refusals = new AtomicLong();
     private final ThreadPoolExecutor executor;
-    private boolean warm; // Guarded by this.
+
+    @GuardedBy("this")
+    private boolean warm;
+
     private volatile boolean warmingUp;
     private volatile boolean closing;
     private volatile boolean anyQuantized; // Whether any segment has ever been quantized.

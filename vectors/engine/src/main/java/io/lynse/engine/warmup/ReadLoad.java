@@ -1,5 +1,7 @@
 package io.lynse.engine.warmup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -23,9 +25,13 @@ public final class ReadLoad {
     private final LongSupplier nanoClock;
     private final LongAdder readNanos = new LongAdder();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private long sampleStartNanos;
+
+    @GuardedBy("this")
     private long sampleStartReadNanos;
+
+    @GuardedBy("this")
     private long highUntilNanos;
 
     /**

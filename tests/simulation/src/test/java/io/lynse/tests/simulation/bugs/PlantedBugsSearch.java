@@ -75,7 +75,7 @@ class PlantedBugsSearch {
             PlantedBugs.run(bug, seed);
         } catch (Violation violation) {
             found.put(seed, String.valueOf(violation.getMessage()));
-        } catch (IllegalArgumentException | IllegalStateException internalCheck) {
+        } catch (IllegalArgumentException | IllegalStateException | AssertionError internalCheck) {
             // The state machine's own checks stopped the run, so this seed does not test an
             // invariant.
         }

@@ -1,5 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.engine.index.graph.CodeScan;
 import io.lynse.engine.index.graph.GraphLayout;
 import io.lynse.engine.index.graph.LoadedGraph;
@@ -29,7 +31,9 @@ public final class SegmentGraph {
     private volatile @Nullable GraphHandle copy;
     private volatile boolean isOnDisk;
     private volatile boolean isSearched;
-    private boolean isClosed; // Guarded by this.
+
+    @GuardedBy("this")
+    private boolean isClosed;
 
     /**
      * @param file null if the contents are in memory, because the disk had no room
