@@ -211,9 +211,22 @@ public final class FilterTranslator {
             // A text match has a term per word, so the terms can be far larger than the request.
             calls += TermCounts.calls(term);
             if (calls > CONDITIONS_MAX) throw tooManyConditions();
-            terms.add(term.equals(FilterTerm.FALSE) ? noMatch : term);
+            terms.add(term.equals(FilterTerm.FALSE) ? noMatch(condition) : term);
         }
         return terms;
+    }
+
+    /** In a write, an empty list remains one, because the engine accepts it beside a limit. */
+    private FilterTerm noMatch(Common.Condition condition) {
+        if (noMatch.equals(FilterTerm.FALSE)) return noMatch;
+        if (condition.hasHasId() && !isNested()) return FilterTerm.call(TypedOperator.HAS_ID);
+        Common.Match match = condition.getField().getMatch();
+        boolean isEmptyList =
+                (match.hasKeywords() && match.getKeywords().getStringsCount() == 0)
+                        || (match.hasIntegers() && match.getIntegers().getIntegersCount() == 0);
+        return isEmptyList
+                ? FilterTerm.call(TypedOperator.ANY_IN, path(condition.getField().getKey()))
+                : noMatch;
     }
 
     private FilterTerm field(FieldCondition field) {

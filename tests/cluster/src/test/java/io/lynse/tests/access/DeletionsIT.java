@@ -418,7 +418,7 @@ class DeletionsIT {
                 qdrant,
                 "POST " + points + "/delete",
                 "{'filter': {'must': [{'key': 'doc', 'match': {'value': 1}}], 'must_not':"
-                        + " [{'has_id': []}]}}");
+                        + " [{'has_id': []}, {'key': 'x', 'match': {'any': []}}]}}");
 
         assertThat(
                         read(qdrant, "POST " + points + "/scroll", "{}")

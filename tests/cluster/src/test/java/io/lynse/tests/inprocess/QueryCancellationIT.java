@@ -388,12 +388,12 @@ class QueryCancellationIT {
     }
 
     /**
-     * Each of 100 prefetches searches all texts for 25 phrases. No two have the same filter. The
+     * Each of 100 prefetches searches all texts for 20 phrases. No two have the same filter. The
      * texts have the words, but not in this sequence, so an index cannot exclude any of them.
      */
     private static String qdrantQuery() {
         String phrase = "{\"key\": \"text\", \"match\": {\"phrase\": \"%s\"}}";
-        String phrases = join(25, i -> phrase.formatted("abcd ".repeat(2 + i)));
+        String phrases = join(20, i -> phrase.formatted("abcd ".repeat(2 + i)));
         String prefetches =
                 join(
                         100,
