@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManagerFactory;
@@ -111,6 +112,40 @@ class StatusCommandIT {
                         _ -> Response.ok("{\"shard_groups\":[{\"name\":\"g0\",\"leads\":false}]}"));
         assertThat(run("--wait", "1ms")).isEqualTo(1);
         assertThat(out.toString()).startsWith("cluster degraded").contains("no working primary");
+    }
+
+    /** The last case is a move, during which the group has all its replicas. */
+    @ParameterizedTest
+    @CsvSource({"'', 1", "stale, 1", "active stale, 1", "active active stale, 0"})
+    void waitRequiresTheReplicasOfTheReplicationFactor(String states, int exitCode) {
+        String replicas =
+                Stream.of(states.split(" "))
+                        .filter(state -> !state.isEmpty())
+                        .map(
+                                state ->
+                                        "{\"uri\":\"%s-node\",\"state\":\"%s\"}"
+                                                .formatted(state, state))
+                        .collect(Collectors.joining(","));
+        String info = "{\"shard_groups\":[{\"name\":\"g0\",\"replicas\":[" + replicas + "]}]}";
+        String status =
+                """
+                {"data": {"replication_factor": 3,
+                  "moves": [{"group": "g0", "kind": "add", "to": "stale-node"}]}}
+                """;
+        String health =
+                """
+                {"data": {"status": "healthy",
+                  "problems": [{"code": "replica_copying", "severity": "info", "groups": ["g0"]}]}}
+                """;
+        server.on("/cluster_info", _ -> Response.ok(info))
+                .on("/api/v1/cluster/status", _ -> Response.error(200, status))
+                .on(HEALTH, _ -> Response.error(200, health));
+
+        assertThat(run("--check")).isZero();
+        assertThat(run("--wait", "1ms")).isEqualTo(exitCode);
+        if (exitCode == 0) return;
+        assertThat(err.toString()).contains("g0");
+        assertThat(run("--wait", "1ms", "--check")).isEqualTo(5);
     }
 
     @Test

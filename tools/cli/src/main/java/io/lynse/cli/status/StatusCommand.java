@@ -74,7 +74,9 @@ public final class StatusCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "DURATION",
             converter = WaitDurationConverter.class,
-            description = "wait until the cluster is healthy, and fail after for example 30s or 5m")
+            description =
+                    "wait until the cluster is healthy and has its replicas, and fail after for"
+                            + " example 30s or 5m")
     private @Nullable Duration waitMax;
 
     @Mixin
@@ -111,7 +113,8 @@ public final class StatusCommand implements Callable<Integer> {
         long start = System.nanoTime();
         while (true) {
             StatusPoll poll = StatusPoll.of(client);
-            if (wait.endsWith(poll.isHealthy(), Duration.ofNanos(System.nanoTime() - start)))
+            if (wait.endsWith(
+                    poll.isHealthyAndReplicated(), Duration.ofNanos(System.nanoTime() - start)))
                 return poll;
             Thread.sleep(WAIT_INTERVAL);
         }
@@ -123,13 +126,18 @@ public final class StatusCommand implements Callable<Integer> {
                     throw new CommandFailedException("--wait timed out: " + message);
             case StatusPoll.Received(var snapshot) -> {
                 print(snapshot);
-                if (last.isHealthy()) yield 0;
+                if (last.isHealthyAndReplicated()) yield 0;
+                boolean copying = snapshot.level() == HealthLevel.HEALTHY;
+                String reason =
+                        copying
+                                ? "replicas are still being copied for "
+                                        + String.join(", ", snapshot.groupsAwaitingReplicas())
+                                : "the status is " + snapshot.level().label();
                 spec.commandLine()
                         .getErr()
-                        .println(
-                                "lynse: --wait timed out: the status is "
-                                        + snapshot.level().label());
-                yield check ? snapshot.level().exitCode() : 1;
+                        .println("lynse: --wait timed out: " + TerminalText.escape(reason));
+                HealthLevel level = copying ? HealthLevel.DEGRADED : snapshot.level();
+                yield check ? level.exitCode() : 1;
             }
         };
     }

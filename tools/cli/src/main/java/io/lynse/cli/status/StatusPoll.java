@@ -29,7 +29,9 @@ sealed interface StatusPoll {
         }
     }
 
-    default boolean isHealthy() {
-        return this instanceof Received(var snapshot) && snapshot.level() == HealthLevel.HEALTHY;
+    default boolean isHealthyAndReplicated() {
+        return this instanceof Received(var snapshot)
+                && snapshot.level() == HealthLevel.HEALTHY
+                && snapshot.groupsAwaitingReplicas().isEmpty();
     }
 }

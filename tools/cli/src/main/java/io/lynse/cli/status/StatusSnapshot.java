@@ -148,6 +148,35 @@ record StatusSnapshot(
         return showsFault ? HealthLevel.DEGRADED : HealthLevel.HEALTHY;
     }
 
+    /**
+     * Returns the groups that are receiving replicas and have fewer in-sync members than the
+     * replication factor. That does not affect {@link #level}.
+     */
+    List<String> groupsAwaitingReplicas() {
+        List<JsonNode> copying =
+                problems().stream()
+                        .filter(
+                                problem ->
+                                        problem.path("code").asString("").equals("replica_copying"))
+                        .flatMap(problem -> problem.path("groups").valueStream())
+                        .toList();
+        int factor = status.path("replication_factor").asInt(1);
+        return info.path("shard_groups")
+                .valueStream()
+                .filter(group -> copying.contains(group.path("name")))
+                .filter(group -> inSyncMembers(group) < factor)
+                .map(group -> group.path("name").asString("?"))
+                .toList();
+    }
+
+    private static long inSyncMembers(JsonNode group) {
+        return 1
+                + group.path("replicas")
+                        .valueStream()
+                        .filter(replica -> replica.path("state").asString("").equals("active"))
+                        .count();
+    }
+
     private static boolean isDownWithMembers(JsonNode node) {
         return node.path("state").asString("").equals("down")
                 && node.path("primaries").asInt(0) + node.path("replicas").asInt(0) > 0;
