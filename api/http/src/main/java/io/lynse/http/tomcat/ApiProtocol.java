@@ -5,11 +5,9 @@ import io.lynse.memory.MemoryBudget;
 import org.apache.coyote.ContinueResponseTiming;
 import org.apache.coyote.Processor;
 import org.apache.coyote.http11.Http11NioProtocol;
-import org.apache.tomcat.util.net.SocketWrapperBase;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.locks.Lock;
 
 /**
  * Tomcat's HTTP/1.1 protocol with {@link LongQueryProcessor} and with connection draining. Tomcat
@@ -66,21 +64,11 @@ public final class ApiProtocol extends Http11NioProtocol {
         ((ListenerFirstEndpoint) getEndpoint()).stopListening();
         draining = true;
         getEndpoint().awaitConnectionsClose(drainTimeout.toMillis());
-        getEndpoint().getConnections().forEach(ApiProtocol::closeIfIdle);
+        getEndpoint().getConnections().forEach(ListenerFirstEndpoint::closeIfIdle);
     }
 
-    /** A client notices a closed connection before it sends a request, and connects again. */
-    private static void closeIfIdle(SocketWrapperBase<?> connection) {
-        Lock processing = connection.getLock();
-        if (!processing.tryLock()) return;
-        try {
-            if (connection.getCurrentProcessor() == null) connection.close();
-        } finally {
-            processing.unlock();
-        }
-    }
-
-    boolean isDraining() {
-        return draining;
+    /** Returns whether a response should end its connection. */
+    boolean closesConnections() {
+        return draining || ((ListenerFirstEndpoint) getEndpoint()).isFull();
     }
 }

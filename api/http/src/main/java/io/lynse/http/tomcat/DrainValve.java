@@ -12,8 +12,9 @@ import java.io.IOException;
 
 /**
  * Adds "Connection: close" to the responses of requests that were already running when draining
- * began. Tomcat adds it only for later requests. A streamed response does not get the header, which
- * would turn off chunking and so hide a truncated body.
+ * began. Tomcat adds it only for later requests. A port at its connection limit also adds the
+ * header, to admit waiting clients. A streamed response does not get the header, which would turn
+ * off chunking and so hide a truncated body.
  */
 final class DrainValve extends ValveBase {
 
@@ -31,7 +32,7 @@ final class DrainValve extends ValveBase {
         response.setResponse(closing);
         getNext().invoke(request, response);
         // Tomcat computes the length of a response that is still in its buffer.
-        if (!response.isCommitted()) closing.closeIfDraining();
+        if (!response.isCommitted()) closing.closeIfRequired();
     }
 
     private static final class ClosingResponse extends HttpServletResponseWrapper {
@@ -49,12 +50,12 @@ final class DrainValve extends ValveBase {
 
         @Override
         public void setContentLengthLong(long length) {
-            if (length >= 0) closeIfDraining();
+            if (length >= 0) closeIfRequired();
             super.setContentLengthLong(length);
         }
 
-        void closeIfDraining() {
-            if (protocol.isDraining()) setHeader("Connection", "close");
+        void closeIfRequired() {
+            if (protocol.closesConnections()) setHeader("Connection", "close");
         }
     }
 }

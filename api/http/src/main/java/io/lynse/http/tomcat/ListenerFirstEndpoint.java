@@ -1,15 +1,19 @@
 package io.lynse.http.tomcat;
 
 import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.apache.tomcat.util.net.openssl.ciphers.Cipher;
 import org.apache.tomcat.util.net.openssl.ciphers.Group;
 import org.apache.tomcat.util.net.openssl.ciphers.SignatureScheme;
 
 import java.io.IOException;
+import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 
 import javax.net.ssl.SSLEngine;
 
@@ -20,14 +24,25 @@ import javax.net.ssl.SSLEngine;
  * arrives between them is reset after the client has sent its request, and a load balancer does not
  * retry such a POST. With this order, only a connection that is in the kernel's accept queue at the
  * instant of the close is reset.
+ *
+ * <p>At its connection limit, the endpoint closes idle connections, which would otherwise block
+ * health checks until their timeout.
  */
 final class ListenerFirstEndpoint extends NioEndpoint {
 
     private static final long ACCEPTOR_WAIT_MILLIS = 1000;
+    private static final long FULL_POLL_MILLIS = 20;
+
+    /** A client that was active more recently could be sending a request during the close. */
+    private static final long IDLE_MILLIS_MIN = 2000;
+
+    /** One scan closes at most one connection in this many. */
+    private static final int EVICTION_DIVISOR = 16;
 
     private final CountDownLatch acceptorIdle = new CountDownLatch(1);
     private final CountDownLatch acceptorStopped = new CountDownLatch(1);
     private volatile boolean closing;
+    private volatile boolean full;
     private volatile boolean requestsClientCertificates;
 
     void requestClientCertificates() {
@@ -70,6 +85,59 @@ final class ListenerFirstEndpoint extends NioEndpoint {
         } finally {
             closeServerSocketGraceful();
             acceptorStopped.countDown();
+        }
+    }
+
+    boolean isFull() {
+        return full;
+    }
+
+    /** The acceptor calls this method before it waits for the next connection. */
+    @Override
+    protected void countUpOrAwaitConnection() throws InterruptedException {
+        try {
+            while (isAtLimit() && isRunning() && !isPaused() && !closing) {
+                full = true;
+                closeLongestIdle();
+                if (isAtLimit()) Thread.sleep(FULL_POLL_MILLIS);
+            }
+        } finally {
+            full = false;
+        }
+        super.countUpOrAwaitConnection();
+    }
+
+    private boolean isAtLimit() {
+        return getMaxConnections() > 0 && getConnectionCount() >= getMaxConnections();
+    }
+
+    private void closeLongestIdle() {
+        record Idle(NioSocketWrapper connection, long sinceMillis) {}
+        long latest = System.currentTimeMillis() - IDLE_MILLIS_MIN;
+        List<Idle> candidates =
+                getConnections().stream()
+                        .map(NioSocketWrapper.class::cast)
+                        // A request that waits for a thread has no read interest.
+                        .filter(each -> each.interestOpsHas(SelectionKey.OP_READ))
+                        .map(
+                                each ->
+                                        new Idle(
+                                                each,
+                                                Math.max(each.getLastRead(), each.getLastWrite())))
+                        .filter(idle -> idle.sinceMillis() <= latest)
+                        .sorted(Comparator.comparingLong(Idle::sinceMillis))
+                        .limit(Math.ceilDiv(getMaxConnections(), EVICTION_DIVISOR))
+                        .forEach(idle -> closeIfIdle(idle.connection()));
+    }
+
+    /** A client notices a closed connection before it sends a request, and connects again. */
+    static void closeIfIdle(SocketWrapperBase<?> connection) {
+        Lock processing = connection.getLock();
+        if (!processing.tryLock()) return;
+        try {
+            if (connection.getCurrentProcessor() == null) connection.close();
+        } finally {
+            processing.unlock();
         }
     }
 
