@@ -1,6 +1,5 @@
 package io.lynse.loki;
 
-import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.logs.RowBuffer;
 import io.lynse.http.logs.TailRoute;
@@ -47,7 +46,6 @@ final class TailHandler {
             throw LogErrors.validation(
                     "this route requires a WebSocket; a proxy must pass the Upgrade and Connection"
                             + " headers");
-        checkOrigin(http);
         LokiRequest request = LokiRequest.of(http);
         // Late entries are always delivered, so a valid delay has no effect.
         request.integer("delay_for", 0, 0, 5);
@@ -68,19 +66,6 @@ final class TailHandler {
         } finally {
             if (response.getStatus() != HttpServletResponse.SC_SWITCHING_PROTOCOLS) socket.cancel();
         }
-    }
-
-    /**
-     * Browsers apply no same-origin policy to WebSockets, so any web page could read the logs
-     * without this check.
-     */
-    private static void checkOrigin(HttpServletRequest http) {
-        String origin = http.getHeader("Origin");
-        if (origin == null
-                || origin.replaceFirst("^https?://", "").equalsIgnoreCase(http.getHeader("Host")))
-            return;
-        throw new HttpRejection(
-                403, "FORBIDDEN", "the Origin header must be absent or match the Host header");
     }
 
     private static void upgrade(

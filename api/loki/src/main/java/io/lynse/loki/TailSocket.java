@@ -128,6 +128,7 @@ public final class TailSocket extends Endpoint {
     }
 
     private void add(Map<String, Object> row) {
+        permit.requireNotCancelled();
         LogEntry entry = LogEntry.of(row);
         pending.add(entry);
         pendingBytes += LokiQueries.heapBytes(entry);

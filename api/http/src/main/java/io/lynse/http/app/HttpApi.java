@@ -11,6 +11,7 @@ import io.lynse.http.auth.AuditLog;
 import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.auth.KeyController;
 import io.lynse.http.auth.KeysFile;
+import io.lynse.http.auth.OriginFilter;
 import io.lynse.http.auth.QuotaFilter;
 import io.lynse.http.auth.UsageRegistry;
 import io.lynse.http.blob.BlobRoutes;
@@ -80,7 +81,7 @@ import java.util.function.Supplier;
  * ServiceInfo}.
  *
  * <p>A request passes the filters in this order: route lookup, request id and timer, shipper
- * protocol, console files, API key, body limits, quotas, query registry.
+ * protocol, console files, origin, API key, body limits, quotas, query registry.
  *
  * <p>The other protocols have their own configurations. A service imports those of the shippers
  * before this class, and that of Loki after it. Routes with a regular expression are tried in the
@@ -293,6 +294,11 @@ public class HttpApi {
         FilterRegistrationBean<ConsoleFilter> registration = registered(new ConsoleFilter(), 2);
         registration.setUrlPatterns(List.of("/console/*"));
         return registration;
+    }
+
+    @Bean
+    FilterRegistrationBean<OriginFilter> originFilter() {
+        return registered(new OriginFilter(), 2);
     }
 
     @Bean

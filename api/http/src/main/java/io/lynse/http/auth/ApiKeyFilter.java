@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Authenticates a request, checks the access of its route and writes the {@link AuditLog}. The key
@@ -86,13 +87,17 @@ public final class ApiKeyFilter implements Filter {
         // Another spelling of an internal path must not be open to admin keys.
         RouteMatch normalized = routes.findNormalized(in);
         Access required = normalized.access() == Access.NODE ? Access.NODE : route.access();
-        KeyGrant grant = authenticate(route, in);
+        Supplier<KeyGrant> authentication = authentication(route, in);
+        KeyGrant grant = authentication.get();
         // A limited client must not see more on a public route by omitting its key.
         boolean seesNothing = file != null && file.hasLimitedKey() && !grant.allows(Access.ANY);
         var caller =
                 new Caller(
                         seesNothing ? grant.withScope(KeyScope.NOTHING) : grant,
-                        in.getRemoteAddr());
+                        in.getRemoteAddr(),
+                        file == null
+                                ? Revocation.NEVER
+                                : new Revocation(grant, file::reloads, authentication));
         if (!grant.allows(required)) {
             deny(in, out, caller, grant, required);
             return;
@@ -160,16 +165,17 @@ public final class ApiKeyFilter implements Filter {
         return action.substring(0, Math.min(action.length(), ACTION_LENGTH_MAX));
     }
 
-    private KeyGrant authenticate(RouteMatch route, HttpServletRequest request) {
-        if (keys.own() == null) return KeyGrant.OPEN_SERVER;
+    /** The result keeps no reference to the request, which a WebSocket outlives. */
+    private Supplier<KeyGrant> authentication(RouteMatch route, HttpServletRequest request) {
+        if (keys.own() == null) return () -> KeyGrant.OPEN_SERVER;
         SeparatePort port = SeparatePort.of(request);
         String keyHeader = port == null ? null : port.keyHeader();
         String bareKey = keyHeader == null ? null : request.getHeader(keyHeader);
-        if (bareKey != null) return grantOf(List.of(bareKey));
+        if (bareKey != null) return () -> grantOf(List.of(bareKey));
         String authorization = request.getHeader("Authorization");
-        return authorization == null
-                ? KeyGrant.NO_KEY
-                : ForwardedKey.authenticate(
+        if (authorization == null) return () -> KeyGrant.NO_KEY;
+        return () ->
+                ForwardedKey.authenticate(
                         authorization, header -> grantOf(PresentedKeys.candidates(route, header)));
     }
 

@@ -16,12 +16,18 @@ public final class Caller {
 
     static final ScopedValue<Caller> CURRENT = ScopedValue.newInstance();
 
+    private final Revocation revocation;
     private KeyGrant grant;
     private String address;
     private boolean usedAdmin;
     private boolean audited;
 
     Caller(KeyGrant grant, String address) {
+        this(grant, address, Revocation.NEVER);
+    }
+
+    Caller(KeyGrant grant, String address, Revocation revocation) {
+        this.revocation = revocation;
         this.grant = grant;
         this.address = address;
     }
@@ -70,6 +76,21 @@ public final class Caller {
     /** Returns the name of the caller's key, as in the audit log. */
     public static String keyName() {
         return CURRENT.get().grant.name();
+    }
+
+    /** Returns the check of the caller's key, which stays usable after the request has ended. */
+    public static Revocation revocation() {
+        return CURRENT.get().revocation;
+    }
+
+    /**
+     * Checks the key again, in a request that is not a query and has no time limit.
+     *
+     * @throws HttpRejection with status 403 if the key has been removed or narrowed
+     */
+    public static void requireUnrevokedKey() {
+        if (revocation().hasOccurred())
+            throw new HttpRejection(403, "forbidden", Revocation.MESSAGE);
     }
 
     public static KeyQuota quota() {

@@ -68,6 +68,10 @@ record CollectionPatterns(List<List<String>> patterns) {
                         + " '%'");
     }
 
+    boolean covers(CollectionPatterns other) {
+        return other.patterns.stream().allMatch(literals -> matches(String.join("*", literals)));
+    }
+
     boolean matches(String name) {
         return patterns.stream().anyMatch(literals -> matches(literals, name));
     }

@@ -38,6 +38,11 @@ record KeyGrant(String name, Set<Access> granted, KeyScope scope, KeyQuota quota
         return new KeyGrant(name, granted, scope, limits);
     }
 
+    /** Returns whether this grant allows everything that another allows. Quotas do not count. */
+    boolean covers(KeyGrant other) {
+        return granted.containsAll(other.granted) && scope.covers(other.scope);
+    }
+
     boolean allows(Access access) {
         return granted.contains(access);
     }

@@ -141,6 +141,20 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
                 : lists + " " + CollectionPatterns.PREFIX + collections.text();
     }
 
+    /** Returns whether this scope includes all data of another. */
+    boolean covers(KeyScope other) {
+        if (!isLimited()) return true;
+        if (!other.isLimited()) return false;
+        // If a pattern is matched as a name, only a wildcard can match its wildcard.
+        for (Kind kind : Kind.values()) {
+            if (!other.names(kind).patterns().stream()
+                    .allMatch(pattern -> names(kind).matches(pattern.text()))) return false;
+        }
+        if (collections == null || other.names(Kind.DATABASE).equals(NamePatterns.NONE))
+            return true;
+        return other.collections != null && collections.covers(other.collections);
+    }
+
     public boolean isLimited() {
         return !limits.isEmpty();
     }

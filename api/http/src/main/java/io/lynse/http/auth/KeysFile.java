@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The keys of {@code --api-keys-file}, reloaded when the file changes.
@@ -26,6 +27,7 @@ public final class KeysFile implements AutoCloseable {
     private final Path path;
     private final PeriodicTask poller = new PeriodicTask("lynse-keys", POLL_INTERVAL, this::poll);
 
+    private final AtomicLong reloads = new AtomicLong();
     private volatile NamedKeys keys;
     private volatile String failure = "";
     private Content polled;
@@ -67,6 +69,7 @@ public final class KeysFile implements AutoCloseable {
         handled = polled;
         try {
             keys = parse(path, polled);
+            reloads.incrementAndGet();
             failure = "";
             log.atInfo()
                     .addKeyValue("file", path)
@@ -100,6 +103,10 @@ public final class KeysFile implements AutoCloseable {
 
     @Nullable KeyGrant find(String presented) {
         return keys.find(presented);
+    }
+
+    long reloads() {
+        return reloads.get();
     }
 
     /** Returns why the file on disk is refused, or an empty string. */

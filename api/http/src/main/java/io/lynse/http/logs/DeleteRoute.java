@@ -1,7 +1,7 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
-import io.lynse.http.error.HttpRejection;
+import io.lynse.http.auth.OriginFilter;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.model.Deadline;
@@ -43,13 +43,7 @@ final class DeleteRoute {
     DeletionOutcome run(
             HttpServletRequest request, LogParameters parameters, LogQuery query, boolean dryRun) {
         Caller.require(Access.ADMIN, "The command delete");
-        // The console runs the query of its URL, and any page can post to a server without a key.
-        if (request.getHeader("Origin") != null) {
-            throw new HttpRejection(
-                    403,
-                    "forbidden",
-                    "The command delete is not accepted from a browser. Run lynse delete-events.");
-        }
+        OriginFilter.refuseFromBrowser(request, "delete", "Run lynse delete-events.");
         parameters.requireStrict(request);
         // The command lynse query sends the default limit with every query.
         if (parameters.integer("limit", LIMIT_OF_CLI, 0, Long.MAX_VALUE) != LIMIT_OF_CLI

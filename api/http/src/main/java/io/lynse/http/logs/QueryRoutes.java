@@ -1,9 +1,9 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
+import io.lynse.http.auth.OriginFilter;
 import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
-import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.Access;
@@ -133,14 +133,7 @@ final class QueryRoutes {
         if (parameters.flag("dry_run"))
             throw LogErrors.validation(
                     "dry_run applies only to delete: remove outputlookup to see the rows");
-        // The console runs the query of its URL, and any page can post to a server without a key.
-        if (request.getHeader("Origin") != null) {
-            throw new HttpRejection(
-                    403,
-                    "forbidden",
-                    "The command outputlookup is not accepted from a browser. Run the query with"
-                            + " lynse query.");
-        }
+        OriginFilter.refuseFromBrowser(request, "outputlookup", "Run the query with lynse query.");
         return gate.runWrite(deadline -> queries.runAndWrite(query, offset, limit, sink, deadline));
     }
 
@@ -257,6 +250,7 @@ final class QueryRoutes {
     }
 
     private static final class RowLines implements RowSink {
+        final RunningQuery query = RunningQuery.current();
         final BackgroundOutput blocks;
         final JsonOut out;
         boolean started;
@@ -279,6 +273,7 @@ final class QueryRoutes {
         @Override
         public void accept(Map<String, Object> row) {
             blocks.awaitReady();
+            query.requireNotCancelled();
             started = true;
             out.object(row).raw("\n");
         }

@@ -1,8 +1,6 @@
 package io.lynse.http.logs;
 
-import io.lynse.error.LynseError;
 import io.lynse.http.codec.IncompleteRequestException;
-import io.lynse.http.error.CancelledQueries;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.running.FairSlots;
@@ -105,9 +103,13 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
          * @throws HttpRejection if the session was cancelled
          */
         public boolean mustStop() {
-            LynseError cancellation = query.control().reason();
-            if (cancellation != null) throw CancelledQueries.errorFor(cancellation);
+            requireNotCancelled();
             return stopping;
+        }
+
+        /** Must be called before each row is sent. */
+        public void requireNotCancelled() {
+            query.requireNotCancelled();
         }
 
         public void countSent(int events) {
@@ -152,7 +154,13 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
         response.setHeader("X-Accel-Buffering", "no");
         var stream =
                 new TailStream(
-                        session, response.getOutputStream(), System::nanoTime, sent::increment);
+                        session,
+                        response.getOutputStream(),
+                        System::nanoTime,
+                        () -> {
+                            permit.requireNotCancelled();
+                            sent.increment();
+                        });
         try {
             stream.catchUp(gate.deadline());
             permit.startFollowing();

@@ -35,7 +35,7 @@ public final class TailStream {
     /**
      * Creates a stream.
      *
-     * @param onResult called for each row that is sent
+     * @param onResult called before each row is sent; can throw to end the stream
      */
     TailStream(TailSession session, OutputStream out, LongSupplier nanoClock, Runnable onResult) {
         this.session = session;
@@ -83,9 +83,9 @@ public final class TailStream {
     }
 
     private void sendResult(Map<String, Object> row) {
+        onResult.run();
         send("result", row);
         results++;
-        onResult.run();
     }
 
     /** JSON escapes line breaks, so the data is always one line. */

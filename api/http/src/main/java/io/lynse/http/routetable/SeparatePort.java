@@ -33,6 +33,11 @@ public interface SeparatePort {
         return requestPath;
     }
 
+    /** Returns whether the web pages of another origin may write through this port. */
+    default boolean allowsOrigin(String origin) {
+        return false;
+    }
+
     /** Returns a header that can carry the API key, in addition to {@code Authorization}. */
     default @Nullable String keyHeader() {
         return null;

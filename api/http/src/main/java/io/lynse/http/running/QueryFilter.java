@@ -62,6 +62,7 @@ public final class QueryFilter implements Filter {
                     registry.register(
                             Caller.keyName(),
                             Caller.quota(),
+                            Caller.revocation(),
                             Caller.address(),
                             route.path(),
                             ClientSocket.disconnectCheck(in));

@@ -3,6 +3,7 @@ package io.lynse.http.running;
 import io.lynse.error.LynseError;
 import io.lynse.http.auth.KeyQuota;
 import io.lynse.http.auth.KeyUsage;
+import io.lynse.http.auth.Revocation;
 import io.lynse.http.auth.UsageRegistry;
 import io.lynse.model.QueryControl;
 import io.lynse.task.PeriodicTask;
@@ -17,8 +18,8 @@ import java.util.function.Function;
 
 /**
  * The queries of every API that this process coordinates. The registry enforces the quota of
- * concurrent queries, and cancels a query for an operator or when its client has disconnected.
- * Thread-safe.
+ * concurrent queries, and cancels a query for an operator, when its key is revoked, or when its
+ * client has disconnected. Thread-safe.
  */
 public final class QueryRegistry implements AutoCloseable {
 
@@ -37,7 +38,7 @@ public final class QueryRegistry implements AutoCloseable {
     private final UsageRegistry usageByKey;
     private final AtomicInteger emptyChecks = new AtomicInteger();
     private final PeriodicTask monitor =
-            new PeriodicTask("lynse-query-monitor", this::nextPause, this::cancelAbandoned);
+            new PeriodicTask("lynse-query-monitor", this::nextPause, this::checkQueries);
 
     QueryRegistry(UsageRegistry usageByKey) {
         this.usageByKey = usageByKey;
@@ -53,12 +54,18 @@ public final class QueryRegistry implements AutoCloseable {
      * @throws io.lynse.http.error.HttpRejection with status 429 if the key is at its quota
      */
     RunningQuery register(
-            String key, KeyQuota quota, String address, String route, BooleanSupplier clientLeft) {
+            String key,
+            KeyQuota quota,
+            Revocation revocation,
+            String address,
+            String route,
+            BooleanSupplier clientLeft) {
         KeyUsage usage = usageByKey.of(key);
         usage.beginQuery(quota);
         var query =
                 new RunningQuery(
                         key,
+                        revocation,
                         address,
                         route,
                         clientLeft,
@@ -79,7 +86,8 @@ public final class QueryRegistry implements AutoCloseable {
      */
     public <T> T runBackground(
             String owner, String origin, String text, Function<QueryControl, T> work) {
-        RunningQuery query = register(owner, KeyQuota.NONE, "", origin, () -> false);
+        RunningQuery query =
+                register(owner, KeyQuota.NONE, Revocation.NEVER, "", origin, () -> false);
         try {
             return ScopedValue.where(RunningQuery.CURRENT, query)
                     .call(
@@ -112,9 +120,10 @@ public final class QueryRegistry implements AutoCloseable {
         return idle ? IDLE_PAUSE : CHECK_INTERVAL;
     }
 
-    /** Short queries are skipped, because each check is a system call. */
-    private void cancelAbandoned() {
+    private void checkQueries() {
         for (RunningQuery query : running) {
+            query.cancelIfRevoked();
+            // Short queries are skipped, because this check is a system call.
             if (query.age().compareTo(CHECK_INTERVAL) >= 0) query.cancelIfClientLeft();
         }
     }

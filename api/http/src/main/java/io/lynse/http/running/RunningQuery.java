@@ -1,6 +1,8 @@
 package io.lynse.http.running;
 
 import io.lynse.error.LynseError;
+import io.lynse.http.auth.Revocation;
+import io.lynse.http.error.CancelledQueries;
 import io.lynse.model.QueryControl;
 import io.lynse.model.ReadContext.From;
 
@@ -21,10 +23,12 @@ public final class RunningQuery {
     private static final LynseError DISCONNECTED =
             new LynseError.DeadlineExceeded(
                     "The query was cancelled because its client closed the connection.");
+    private static final LynseError REVOKED = new LynseError.DeadlineExceeded(Revocation.MESSAGE);
 
     private final long number = ThreadLocalRandom.current().nextLong();
     private final long startNanos = System.nanoTime();
     private final QueryControl control;
+    private final Revocation revocation;
     private final String address;
     private final String route;
     private final Consumer<RunningQuery> onEnd;
@@ -41,11 +45,13 @@ public final class RunningQuery {
      */
     RunningQuery(
             String key,
+            Revocation revocation,
             String address,
             String route,
             BooleanSupplier clientLeft,
             Consumer<RunningQuery> onEnd) {
         this.control = new QueryControl(key);
+        this.revocation = revocation;
         this.address = address;
         this.route = route;
         this.clientLeft = clientLeft;
@@ -123,6 +129,20 @@ public final class RunningQuery {
             clientLeft = null;
         }
         control.cancel(DISCONNECTED);
+    }
+
+    void cancelIfRevoked() {
+        if (revocation.hasOccurred()) control.cancel(REVOKED);
+    }
+
+    /**
+     * Throws if the query is cancelled. A route that streams calls this before each row, so that a
+     * revoked key gets no row before the registry's next check.
+     */
+    public void requireNotCancelled() {
+        cancelIfRevoked();
+        LynseError reason = control.reason();
+        if (reason != null) throw CancelledQueries.errorFor(reason);
     }
 
     /** Returns whether the query was cancelled because its client left. */

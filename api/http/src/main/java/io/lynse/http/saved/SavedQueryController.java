@@ -75,10 +75,6 @@ final class SavedQueryController {
             Deadline deadline,
             HttpServletResponse response)
             throws IOException {
-        // Any page can post to a server without a key, and a saved query can delete events.
-        if (request.getHeader("Origin") != null)
-            throw new HttpRejection(
-                    403, "forbidden", "A browser cannot save a query. Use lynse saved create.");
         send(
                 response,
                 HttpServletResponse.SC_CREATED,

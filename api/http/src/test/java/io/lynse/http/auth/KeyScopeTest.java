@@ -14,6 +14,27 @@ import java.util.List;
 import java.util.Objects;
 
 class KeyScopeTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    streams=a                  | ''                          | true
+                    ''                         | streams=*                   | false
+                    streams=a*b,c              | streams=c,a*                | true
+                    streams=a*                 | streams=a,a*b               | false
+                    streams=a lookups=b        | streams=a                   | false
+                    databases=d                | databases=d collections=*   | false
+                    databases=d collections=a* | databases=d collections=a   | false
+                    databases=d collections=a  | databases=d collections=a,b | true
+                    databases=d collections=a  | databases=d                 | true
+                    streams=a | streams=a databases=d collections=a          | true
+                    """)
+    void aChangedScopeCoversTheOldOneUnlessItLosesData(
+            String before, String after, boolean covers) {
+        assertThat(KeyScope.parse(after).covers(KeyScope.parse(before))).isEqualTo(covers);
+    }
+
     private static final String KEY = "secret-0123456789";
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.lynse.http.running;
 
+import io.lynse.http.auth.Revocation;
+
 import java.util.function.Supplier;
 
 /** Runs code as the query filter would, without a server. */
@@ -8,7 +10,8 @@ public final class TestQueries {
     private TestQueries() {}
 
     public static <T> T runAs(String key, Supplier<T> query) {
-        var running = new RunningQuery(key, "127.0.0.1", "/test", () -> false, _ -> {});
+        var running =
+                new RunningQuery(key, Revocation.NEVER, "127.0.0.1", "/test", () -> false, _ -> {});
         return ScopedValue.where(RunningQuery.CURRENT, running).call(query::get);
     }
 }

@@ -60,14 +60,16 @@ final class CorsFilter implements Filter {
         }
     }
 
+    boolean lists(String origin) {
+        return origins.contains("*") || origins.stream().anyMatch(origin::equalsIgnoreCase);
+    }
+
     /** Sets the headers of any response, and returns whether the request's origin is listed. */
     boolean setHeaders(HttpServletRequest request, HttpServletResponse response) {
         if (origins.isEmpty()) return false;
         response.setHeader("Vary", "Origin");
         String origin = request.getHeader("Origin");
-        if (origin == null) return false;
-        if (!origins.contains("*") && origins.stream().noneMatch(origin::equalsIgnoreCase))
-            return false;
+        if (origin == null || !lists(origin)) return false;
         response.setHeader("Access-Control-Allow-Origin", origin);
         response.setHeader("Access-Control-Expose-Headers", "*");
         return true;

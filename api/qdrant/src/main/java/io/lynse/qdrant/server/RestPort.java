@@ -62,6 +62,11 @@ final class RestPort extends QdrantPort {
     }
 
     @Override
+    public boolean allowsOrigin(String origin) {
+        return cors.lists(origin);
+    }
+
+    @Override
     void serve(HttpServletRequest request, HttpServletResponse response) throws IOException {
         long start = System.nanoTime();
         String method = request.getMethod();

@@ -106,7 +106,11 @@ public final class SnapshotEndpoints implements RestEndpoint.Source {
         if (exchange.request().getProtocol().equals("HTTP/1.1"))
             out.setHeader("Connection", "close");
         out.getOutputStream().write(first);
-        download.transferTo(out.getOutputStream());
+        var part = new byte[1 << 16];
+        for (int read; (read = download.read(part)) >= 0; ) {
+            Caller.requireUnrevokedKey();
+            out.getOutputStream().write(part, 0, read);
+        }
     }
 
     private void delete(RestExchange exchange) throws IOException {
@@ -152,9 +156,10 @@ public final class SnapshotEndpoints implements RestEndpoint.Source {
         SnapshotFileName upload = files.receive(name, body.open(), checksum);
         try {
             body.requireEnd();
-        } catch (IOException | RuntimeException malformed) {
+            Caller.requireUnrevokedKey();
+        } catch (IOException | RuntimeException refused) {
             files.discard(name, upload);
-            throw malformed;
+            throw refused;
         }
         return upload;
     }

@@ -3,6 +3,7 @@ package io.lynse.tests.access;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Sends any bytes to the gRPC port of the Qdrant-compatible API. It never retries a call. */
 public record QdrantChannel(ManagedChannel channel) implements AutoCloseable {
@@ -58,13 +60,39 @@ public record QdrantChannel(ManagedChannel channel) implements AutoCloseable {
         Channel keyed =
                 ClientInterceptors.intercept(
                         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-        var descriptor =
-                MethodDescriptor.newBuilder(BYTES, BYTES)
-                        .setType(MethodDescriptor.MethodType.UNARY)
-                        .setFullMethodName(method)
-                        .build();
+
         return ClientCalls.blockingUnaryCall(
-                keyed, descriptor, options.withDeadlineAfter(2, TimeUnit.MINUTES), request);
+                keyed, descriptor(method), options.withDeadlineAfter(2, TimeUnit.MINUTES), request);
+    }
+
+    /** Sends only the headers of a call. */
+    ClientCall<byte[], byte[]> start(String method, String key, Consumer<Status> onClose) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
+        // A unary call would hold its headers back until the message is sent.
+        ClientCall<byte[], byte[]> call =
+                channel.newCall(
+                        descriptor(method).toBuilder()
+                                .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
+                                .build(),
+                        CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES));
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        onClose.accept(status);
+                    }
+                },
+                headers);
+        call.request(1);
+        return call;
+    }
+
+    private static MethodDescriptor<byte[], byte[]> descriptor(String method) {
+        return MethodDescriptor.newBuilder(BYTES, BYTES)
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(method)
+                .build();
     }
 
     Status.Code status(String method, String key, byte[] request, CallOptions options) {

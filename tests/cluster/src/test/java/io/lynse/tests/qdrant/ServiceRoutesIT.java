@@ -300,6 +300,25 @@ class ServiceRoutesIT {
     }
 
     @Test
+    void onlyAListedOriginCanWriteAndOnlyOnTheRestPort() throws IOException {
+        String path = "/collections/none/points/delete";
+        byte[] body = "{\"points\": [1]}".getBytes(StandardCharsets.UTF_8);
+        Map<String, String> listed = Map.of("Origin", ORIGIN, "Sec-Fetch-Site", "cross-site");
+
+        assertThat(admin.send("POST", path, listed, body).status()).isEqualTo(404);
+        assertThat(
+                        admin.send("POST", path, Map.of("Origin", ORIGIN + ".example.org"), body)
+                                .status())
+                .isEqualTo(403);
+        assertThat(
+                        node.api()
+                                .withKey(ADMIN)
+                                .send("POST", "/api/v1/ingest/raw", listed, body)
+                                .status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void corsIsOffByDefault(SharedLayouts layouts) throws IOException {
         Api rest = Api.at(layouts.equalNode().qdrantRestPort());
         assertThat(preflight(rest, ORIGIN).headers().allValues(ALLOW_ORIGIN)).isEmpty();

@@ -39,7 +39,8 @@ export class ApiError extends Error {
 export async function send(path, { params = {}, body, method = body === undefined ? 'GET' : 'POST', signal } = {}) {
   for (;;) {
     const key = currentKey();
-    const headers = new Headers();
+    // Behind a proxy that rewrites Host, the server cannot recognize its own origin without this header.
+    const headers = new Headers({ 'X-Lynse-Same-Origin': '1' });
     if (key !== null) headers.set('Authorization', `Bearer ${key}`);
     if (body !== undefined) headers.set('Content-Type', 'application/json');
     const content = body === undefined ? {} : { body: toJson(body) };

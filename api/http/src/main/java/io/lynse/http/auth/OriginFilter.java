@@ -1,0 +1,93 @@
+package io.lynse.http.auth;
+
+import io.lynse.http.error.HttpErrors;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.RouteMatch;
+import io.lynse.http.routetable.SeparatePort;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import java.io.IOException;
+
+/**
+ * Refuses writes and WebSockets from web pages of other origins, on every port.
+ *
+ * <p>A browser lets any page send a POST, and only hides the response. It does not even hide the
+ * messages of a WebSocket. Both requests have an {@code Origin} header. Other clients send none,
+ * and Grafana's proxy removes it.
+ */
+public final class OriginFilter implements Filter {
+    /**
+     * The console sends this header, because a proxy can rewrite {@code Host}. A foreign page can
+     * set a custom header only after a preflight request, which succeeds only for a listed origin.
+     */
+    private static final String SAME_ORIGIN = "X-Lynse-Same-Origin";
+
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        var in = (HttpServletRequest) request;
+        String origin = in.getHeader("Origin");
+        if (origin == null || isPlainRead(in) || isOwn(origin, in) || isListed(origin, in)) {
+            chain.doFilter(request, response);
+            return;
+        }
+        String reason =
+                "A web page of another origin cannot write or open a WebSocket. If a proxy serves"
+                    + " the page and Lynse under one address, let it set X-Forwarded-Host. For the"
+                    + " Qdrant-compatible API, list the origin in --qdrant-cors-origins.";
+        HttpErrors.write(
+                in, (HttpServletResponse) response, new HttpRejection(403, "forbidden", reason));
+    }
+
+    /**
+     * Refuses a query command that writes, if any web page sent it. The console runs the query in
+     * its URL, so a foreign page could use a link to send the command from the node's own origin.
+     *
+     * @param advice a sentence that says how to run the command instead
+     */
+    public static void refuseFromBrowser(
+            HttpServletRequest request, String command, String advice) {
+        if (request.getHeader("Origin") == null) return;
+        throw new HttpRejection(
+                403,
+                "forbidden",
+                "The command %s is not accepted from a browser. %s".formatted(command, advice));
+    }
+
+    private static boolean isPlainRead(HttpServletRequest request) {
+        return switch (request.getMethod()) {
+            case "GET", "HEAD", "OPTIONS" ->
+                    !"websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
+            case "POST" ->
+                    RouteMatch.of(request).declared()
+                            && RouteMatch.of(request).access() == Access.READ;
+            default -> false;
+        };
+    }
+
+    private static boolean isOwn(String origin, HttpServletRequest request) {
+        // Browsers send this header only over HTTPS and to the loopback address.
+        String site = request.getHeader("Sec-Fetch-Site");
+        if (site != null) return site.equals("same-origin") || site.equals("none");
+        if (request.getHeader(SAME_ORIGIN) != null) return true;
+        // The scheme is not compared, because a proxy can end TLS.
+        String authority = origin.replaceFirst("^https?://", "");
+        String forwarded = request.getHeader("X-Forwarded-Host");
+        return authority.equalsIgnoreCase(request.getHeader("Host"))
+                || (forwarded != null
+                        && authority.equalsIgnoreCase(forwarded.split(",", 2)[0].strip()));
+    }
+
+    private static boolean isListed(String origin, HttpServletRequest request) {
+        SeparatePort port = SeparatePort.of(request);
+        return port != null && port.allowsOrigin(origin);
+    }
+}

@@ -1,0 +1,117 @@
+package io.lynse.shippers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.http.TestServer;
+import io.lynse.http.logs.LogTestServer;
+import io.lynse.loki.LokiRoutes;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+
+/** Requests with the headers of browsers and proxies, to a node without keys. */
+class ForeignOriginIT {
+    private static final String FOREIGN = "http://page.example";
+
+    @SuppressWarnings("NullAway.Init")
+    private static LogTestServer server;
+
+    @BeforeAll
+    static void start() {
+        server = new LogTestServer(Map.of(), ShipperRoutes.class, LokiRoutes.class);
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    not a browser          | 200 | Accept */*
+                    proxy removes Origin   | 200 | Sec-Fetch-Site cross-site
+                    own page               | 200 | Origin http://HOST
+                    proxy ends TLS         | 200 | Origin https://HOST
+                    Host rewritten, HTTPS  | 200 | Origin https://db.example Sec-Fetch-Site same-origin
+                    Host rewritten, HTTP   | 200 | Origin http://db.example X-Forwarded-Host db.example,inner
+                    console, any proxy     | 200 | Origin http://db.example X-Lynse-Same-Origin 1
+                    browser extension      | 200 | Origin chrome-extension://a Sec-Fetch-Site none
+                    foreign page           | 403 | Origin http://page.example
+                    foreign page, proxy    | 403 | Origin http://page.example X-Forwarded-Host db.example
+                    other port             | 403 | Origin http://127.0.0.1:1
+                    other scheme           | 403 | Origin https://HOST Sec-Fetch-Site cross-site
+                    other subdomain        | 403 | Origin https://a.db.example Sec-Fetch-Site same-site
+                    sandbox or local file  | 403 | Origin null
+                    """)
+    void onlyAForeignPageCannotWrite(String sender, int status, String headers) {
+        String[] pairs =
+                headers.replace("HOST", server.http.uri("/").getAuthority()).split(" ", -1);
+        assertThat(send("POST /api/v1/ingest/raw", pairs).statusCode())
+                .as(sender)
+                .isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "POST /create_database",
+                "POST /drop_database",
+                "POST //drop_database",
+                "POST /bulk_add_binary",
+                "POST /_bulk",
+                "POST /v1/logs",
+                "POST /loki/api/v1/push",
+                "POST /services/collector/raw",
+                "PUT /api/v1/lookups/a",
+                "DELETE /api/v1/cluster/queries/a"
+            })
+    void everyProtocolRefusesAForeignWrite(String route) {
+        HttpResponse<byte[]> response = send(route, "Origin", FOREIGN);
+        assertThat(response.statusCode()).isEqualTo(403);
+        assertThat(TestServer.text(response)).contains("another origin");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /healthz", "POST /api/v1/query"})
+    void aForeignReadIsServedWithoutACorsHeader(String route) {
+        HttpResponse<byte[]> response = send(route, "Origin", FOREIGN);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().allValues("Access-Control-Allow-Origin")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/drop_database", "/api/v1/ingest/raw", "/services/collector/raw"})
+    void aForeignPageGetsNoPermissionToSendTheConsolesHeader(String path) {
+        HttpResponse<byte[]> preflight =
+                send(
+                        "OPTIONS " + path,
+                        "Origin",
+                        FOREIGN,
+                        "Access-Control-Request-Method",
+                        "POST",
+                        "Access-Control-Request-Headers",
+                        "x-lynse-same-origin");
+        assertThat(preflight.headers().allValues("Access-Control-Allow-Origin")).isEmpty();
+    }
+
+    private static HttpResponse<byte[]> send(String route, String... headers) {
+        String[] parts = route.split(" ", -1);
+        URI uri = URI.create("http://" + server.http.uri("/").getAuthority() + parts[1]);
+        return server.http.send(
+                HttpRequest.newBuilder(uri)
+                        .headers(headers)
+                        .method(parts[0], HttpRequest.BodyPublishers.ofString("{\"q\": \"x\"}"))
+                        .build());
+    }
+}
