@@ -126,8 +126,13 @@ final class ListenerFirstEndpoint extends NioEndpoint {
                                                 Math.max(each.getLastRead(), each.getLastWrite())))
                         .filter(idle -> idle.sinceMillis() <= latest)
                         .sorted(Comparator.comparingLong(Idle::sinceMillis))
-                        .limit(Math.ceilDiv(getMaxConnections(), EVICTION_DIVISOR))
-                        .forEach(idle -> closeIfIdle(idle.connection()));
+                        .toList();
+        int remaining = Math.ceilDiv(getMaxConnections(), EVICTION_DIVISOR);
+        for (Idle candidate : candidates) {
+            // A request that waits for its body is a candidate too, and stays open.
+            closeIfIdle(candidate.connection());
+            if (candidate.connection().isClosed() && --remaining == 0) return;
+        }
     }
 
     /** A client notices a closed connection before it sends a request, and connects again. */
