@@ -12,6 +12,7 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
@@ -36,6 +37,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Adds log streams to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
@@ -59,6 +61,7 @@ class CoordinatorStreams {
             LeaseElector lease,
             ClusterHealth health,
             HttpPeers peers,
+            Optional<HostMonitor> hosts,
             ClusterLogBackend backend,
             RestoreService restores,
             CoordinatorSettings settings,
@@ -66,7 +69,14 @@ class CoordinatorStreams {
             LogApiSettings logs) {
         Path cache = settings.statePath();
         return new LogSettingsService(
-                new ClusterLogDeployment(authority, lease, health, peers, backend, restores),
+                new ClusterLogDeployment(
+                        authority,
+                        lease,
+                        health,
+                        peers,
+                        name -> hosts.flatMap(monitor -> monitor.settingsOf(name)),
+                        backend,
+                        restores),
                 settings.coordinatorId(),
                 logs,
                 credentials::status,

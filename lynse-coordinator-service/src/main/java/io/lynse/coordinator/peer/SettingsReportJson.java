@@ -39,7 +39,7 @@ public final class SettingsReportJson {
     }
 
     /** Throws JacksonException if the body is not a report. */
-    static SettingsReport decode(byte[] body) {
+    public static SettingsReport decode(byte[] body) {
         JsonNode in = JsonMapper.shared().readTree(body);
         return new SettingsReport(
                 in.required("node").stringValue(),

@@ -7,12 +7,14 @@ import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.peer.SettingsReportJson;
 import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.HostClient;
 import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
+import io.lynse.maintenance.retention.SettingsReport;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import tools.jackson.core.JacksonException;
+
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,8 +48,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Polls every host once a second. Every coordinator runs a monitor, so a new leader already knows
- * how long a host has been down. Thread-safe.
+ * Polls every host for its node report once a second. Every coordinator runs a monitor, so a new
+ * leader already knows how long a host has been down. Thread-safe.
  */
 public final class HostMonitor implements AutoCloseable {
 
@@ -52,6 +57,7 @@ public final class HostMonitor implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration SETTINGS_AGE_MAX = Duration.ofMillis(1500);
 
     /**
      * The result of polling one host.
@@ -204,6 +210,24 @@ public final class HostMonitor implements AutoCloseable {
         return contact(host)
                 .filter(contact -> !contact.liveness().isDown())
                 .map(HostContact::status);
+    }
+
+    /**
+     * Returns a host's log settings and clocks. They are empty if its latest poll failed, is late,
+     * or returned none. Never blocks.
+     */
+    public Optional<SettingsReport> settingsOf(String name) {
+        HostContact contact = contacts.get(name);
+        if (contact == null || contact.status() == null || !contact.failure().isEmpty())
+            return Optional.empty();
+        byte[] json = contact.status().settingsReport().getBytes(StandardCharsets.UTF_8);
+        Duration age = contact.silence();
+        if (json.length == 0 || age.compareTo(SETTINGS_AGE_MAX) > 0) return Optional.empty();
+        try {
+            return Optional.of(SettingsReportJson.decode(json).after(age));
+        } catch (JacksonException malformed) {
+            return Optional.empty();
+        }
     }
 
     /** Returns why the latest poll of a host failed, or an empty string if it did not fail. */

@@ -178,6 +178,7 @@ public final class HostClient {
                 report.getPollingClusterId(),
                 report.getPollingVotersList(),
                 report.hasMembersDigest() ? report.getMembersDigest() : null,
-                report.getMachine());
+                report.getMachine(),
+                report.getSettingsReport());
     }
 }

@@ -33,6 +33,8 @@ import java.util.Set;
  *     the host's, and has a quorum
  * @param membersDigest a hash of the state of its members, or null if the host does not report it
  * @param machine the machine that runs it, or empty if it is unknown
+ * @param settingsReport its log settings and clocks as JSON, or empty if the host does not report
+ *     them
  */
 public record HostStatus(
         String name,
@@ -58,7 +60,8 @@ public record HostStatus(
         String pollingClusterId,
         List<String> pollingVoters,
         @Nullable Long membersDigest,
-        String machine) {
+        String machine,
+        String settingsReport) {
 
     public HostStatus {
         seeds = List.copyOf(seeds);

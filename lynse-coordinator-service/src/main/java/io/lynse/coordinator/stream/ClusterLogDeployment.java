@@ -26,16 +26,16 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
-import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Keeps the log settings in the metadata, and surveys the coordinators or equal nodes. */
@@ -55,35 +55,36 @@ public final class ClusterLogDeployment implements LogDeployment {
         }
     }
 
-    /** How long the reports of the other coordinators are reused while no data can expire. */
-    private static final Duration IDLE_SURVEY_INTERVAL = Duration.ofSeconds(10);
-
-    /** The reports that all other processes sent at the given monotonic time. */
-    private record PeerReports(
-            Set<LeaseImage.Holder> processes, List<SettingsReport> reports, long nanos) {}
-
     private final MetadataAuthority authority;
     private final Leadership leadership;
     private final ClusterHealth health;
     private final HttpPeers peers;
+    private final Function<String, Optional<SettingsReport>> polled;
     private final ClusterLogBackend backend;
     private final RestoreService restores;
     private final boolean startedRestoring;
     private volatile SeenNodes seen = new SeenNodes(List.of());
-    private volatile @Nullable PeerReports reusable;
     private volatile Deadline nextRecord = Deadline.after(Duration.ZERO);
 
+    /**
+     * Creates the deployment.
+     *
+     * @param polled returns the settings in a recent node report, by node name. A coordinator
+     *     without them is queried over HTTP.
+     */
     public ClusterLogDeployment(
             MetadataAuthority authority,
             Leadership leadership,
             ClusterHealth health,
             HttpPeers peers,
+            Function<String, Optional<SettingsReport>> polled,
             ClusterLogBackend backend,
             RestoreService restores) {
         this.authority = authority;
         this.leadership = leadership;
         this.health = health;
         this.peers = peers;
+        this.polled = polled;
         this.backend = backend;
         this.restores = restores;
         startedRestoring = restores.isRestoringCluster();
@@ -97,15 +98,17 @@ public final class ClusterLogDeployment implements LogDeployment {
     @Override
     public SettingsSurvey survey(Supplier<SettingsReport> own) {
         ClusterImage image = authority.image();
-        List<String> uris =
-                image.coordinators().values().stream()
-                        .filter(each -> each.formatLevel() >= LEVEL)
-                        .map(CoordinatorImage::uri)
-                        .distinct()
-                        .toList();
         // Two addresses can lead to one process, whose clock must count once.
         var reports = new TreeMap<String, SettingsReport>();
-        peerReports(image, uris, own.get().credentials())
+        var unreported = new LinkedHashSet<String>();
+        for (CoordinatorImage each : image.coordinators().values()) {
+            if (each.formatLevel() < LEVEL) continue;
+            polled.apply(each.process().coordinator())
+                    .ifPresentOrElse(
+                            report -> reports.put(report.node(), report),
+                            () -> unreported.add(each.uri()));
+        }
+        peers.settingsOf(List.copyOf(unreported))
                 .forEach(report -> reports.put(report.node(), report));
         SettingsReport self = own.get();
         reports.put(self.node(), self);
@@ -124,53 +127,6 @@ public final class ClusterLogDeployment implements LogDeployment {
                         .toList();
         if (!names.equals(seen.names())) seen = new SeenNodes(names);
         return new SettingsSurvey(names, List.copyOf(reports.values()), registry(image));
-    }
-
-    /**
-     * The settings of a process do not change. A healthy cluster without events or expiring rows
-     * deletes nothing by the clocks, so it surveys less often, unless the credential statuses
-     * differ.
-     */
-    private List<SettingsReport> peerReports(
-            ClusterImage image, List<String> uris, CredentialStatus own) {
-        PeerReports last = reusable;
-        if (last != null
-                && last.processes().equals(image.coordinators().keySet())
-                && last.reports().stream().allMatch(report -> report.credentials().equals(own))) {
-            Duration age = Duration.ofNanos(System.nanoTime() - last.nanos());
-            if (age.compareTo(IDLE_SURVEY_INTERVAL) < 0 && isKnownEmpty() && !expiresRows()) {
-                return last.reports().stream().map(report -> advanced(report, age)).toList();
-            }
-        }
-        List<SettingsReport> reports = peers.settingsOf(uris);
-        // Only on equal nodes do healthy members show that the coordinators are running.
-        boolean idle =
-                image.topology() != null
-                        && reports.size() == image.coordinators().size() - 1
-                        && reports.stream()
-                                .allMatch(
-                                        report ->
-                                                report.retentionClockMillis() == null
-                                                        && report.taskFailures().isEmpty());
-        reusable =
-                idle
-                        ? new PeerReports(
-                                Set.copyOf(image.coordinators().keySet()),
-                                reports,
-                                System.nanoTime())
-                        : null;
-        return reports;
-    }
-
-    private static SettingsReport advanced(SettingsReport report, Duration age) {
-        return new SettingsReport(
-                report.node(),
-                report.retention(),
-                report.partitionCount(),
-                report.clockMillis() + age.toMillis(),
-                null,
-                report.taskFailures(),
-                report.credentials());
     }
 
     private NodeRegistry registry(ClusterImage image) {

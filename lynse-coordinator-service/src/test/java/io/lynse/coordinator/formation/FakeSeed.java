@@ -159,6 +159,7 @@ final class FakeSeed {
                 pollingClusterId,
                 pollingVoters,
                 null,
+                "",
                 "");
     }
 }

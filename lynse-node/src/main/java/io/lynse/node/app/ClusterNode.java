@@ -15,6 +15,7 @@ import io.lynse.coordinator.formation.SecondClusterMonitor;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.peer.SettingsReportJson;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.shardclient.LocalChannels;
 import io.lynse.coordinator.shardclient.NodeAddress;
@@ -23,6 +24,7 @@ import io.lynse.coordinator.stream.ClusterSavedObjects;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceInfo;
+import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.net.NodeHostName;
@@ -35,6 +37,7 @@ import io.lynse.shard.metrics.IndexMetrics;
 import io.lynse.tls.Tls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AbstractDependsOnBeanFactoryPostProcessor;
@@ -48,7 +51,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * Builds the object graph of an equal node: a coordinator plus a {@link ReplicaHost}.
@@ -99,6 +104,16 @@ class ClusterNode {
                         new NodeHostName(shard.hostName()),
                         placement.resolveMachine()),
                 budgets);
+    }
+
+    @Bean
+    InitializingBean settingsInNodeReport(ReplicaHost host, LogSettingsService settings) {
+        Supplier<String> json =
+                () ->
+                        new String(
+                                SettingsReportJson.encode(settings.report()),
+                                StandardCharsets.UTF_8);
+        return () -> host.offerSettingsReport(json);
     }
 
     @Bean

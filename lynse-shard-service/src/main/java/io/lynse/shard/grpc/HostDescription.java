@@ -14,6 +14,8 @@ import java.util.Set;
  *
  * @param members the names of the members that are running
  * @param cpuLoad the share of the available processors that the process uses, from 0 to 1
+ * @param settingsReport the encoded report of the host's coordinator, or empty before it has
+ *     started
  */
 public record HostDescription(
         String name,
@@ -29,4 +31,5 @@ public record HostDescription(
         long diskFreeBytes,
         @Nullable HostDisk disk,
         long heapUsedBytes,
-        double cpuLoad) {}
+        double cpuLoad,
+        String settingsReport) {}

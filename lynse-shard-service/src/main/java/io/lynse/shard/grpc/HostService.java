@@ -123,6 +123,7 @@ final class HostService extends HostGrpc.HostImplBase {
         if (!isForeign(request.getPollingClusterId())) {
             report.setMembersDigest(
                     members.stateDigest(self.members(), request.getReplacesProbes()));
+            report.setSettingsReport(self.settingsReport());
         }
         if (self.disk() != null) report.setDisk(HostWire.disk(self.disk()));
         return report.setName(self.name())

@@ -64,6 +64,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     private final HostServer server;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Supplier<Optional<ClusterImage>> cache = Optional::empty;
+    private volatile Supplier<String> settingsReport = () -> "";
     private volatile boolean stopping;
     private volatile ProcessLoad load = new ProcessLoad(0, 0);
     private volatile Deadline loadExpires = Deadline.after(Duration.ZERO);
@@ -250,6 +251,14 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         cache = reader;
     }
 
+    /**
+     * Adds the coordinator's settings report to the responses to polls. The supplier must not
+     * block.
+     */
+    public void offerSettingsReport(Supplier<String> encoded) {
+        settingsReport = encoded;
+    }
+
     /** Returns the bound gRPC port. */
     public int port() {
         return server.port();
@@ -389,7 +398,8 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                 directory.path().toFile().getUsableSpace(),
                 disk.measure(members.names().stream().map(directory::member).toList()),
                 load.heapUsedBytes(),
-                load.cpu());
+                load.cpu(),
+                settingsReport.get());
     }
 
     /** Stops the listener and closes all members. Call {@link #drain} first for a handover. */

@@ -126,6 +126,18 @@ class ReplicaHostIT {
     }
 
     @Test
+    void onlyTheOwnClusterGetsTheSettingsReport() {
+        host.offerSettingsReport(() -> "{}");
+        var poll = DescribeHostRequest.newBuilder();
+
+        assertThat(describe(poll.setPollingClusterId(CLUSTER).build()).getSettingsReport())
+                .isEqualTo("{}");
+        assertThat(describe(poll.setPollingClusterId("other").build()).getSettingsReport())
+                .isEmpty();
+        assertThat(describe().getSettingsReport()).isEmpty();
+    }
+
+    @Test
     void membersDigestChangesWithAWriteButNotWithARepeatedProbe() {
         var poll = DescribeHostRequest.newBuilder().setPollingClusterId(CLUSTER).build();
         probe(FIRST, view(FIRST).build());

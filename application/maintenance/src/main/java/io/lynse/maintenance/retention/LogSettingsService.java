@@ -1,5 +1,7 @@
 package io.lynse.maintenance.retention;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.backend.status.RestoreSummary;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.error.LynseError;
@@ -60,9 +62,14 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
     private volatile boolean updatedWithStreams;
 
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by lock.
+
+    @GuardedBy("lock")
     private long advancedNanos = System.nanoTime();
+
+    @GuardedBy("lock")
     private Deadline nextStore = Deadline.after(Duration.ZERO);
+
+    @GuardedBy("lock")
     private String lastFailure = "";
 
     /**
@@ -343,6 +350,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         }
     }
 
+    @GuardedBy("lock")
     private void recordChanges(SettingsSurvey survey) {
         LogSettings recorded = deployment.recorded();
         LogSettings next = LogSettingsPolicy.change(recorded, survey).orElse(recorded);
@@ -357,6 +365,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         }
     }
 
+    @GuardedBy("lock")
     private void advanceClock(SettingsSurvey survey, boolean hasStreams) {
         long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - advancedNanos);
         advancedNanos += TimeUnit.MILLISECONDS.toNanos(elapsedMillis);
@@ -388,6 +397,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                 .orElse(null);
     }
 
+    @GuardedBy("lock")
     private void record(LogSettings settings) {
         try {
             deployment.record(settings, Deadline.after(RECORD_TIMEOUT));

@@ -46,4 +46,19 @@ public record SettingsReport(
                 List.of(),
                 CredentialStatus.UNKNOWN);
     }
+
+    /**
+     * Returns this report with the wall clock advanced by the report's age. The retention clock may
+     * run slower, so it stays.
+     */
+    public SettingsReport after(Duration age) {
+        return new SettingsReport(
+                node,
+                retention,
+                partitionCount,
+                clockMillis + age.toMillis(),
+                retentionClockMillis,
+                taskFailures,
+                credentials);
+    }
 }

@@ -50,6 +50,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -431,6 +432,7 @@ class SpreadEventsIT {
                 beans.getBean(LeaseElector.class),
                 beans.getBean(ClusterHealth.class),
                 beans.getBean(HttpPeers.class),
+                _ -> Optional.empty(),
                 beans.getBean(ClusterLogBackend.class),
                 beans.getBean(RestoreService.class));
     }

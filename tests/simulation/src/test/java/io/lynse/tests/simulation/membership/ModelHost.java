@@ -304,6 +304,7 @@ final class ModelHost {
                 poll.clusterId(),
                 poll.voters(),
                 null,
+                "",
                 "");
     }
 }
