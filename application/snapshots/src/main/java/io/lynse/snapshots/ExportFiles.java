@@ -33,7 +33,7 @@ import java.util.function.Function;
  * per row with its id and fields. It has live rows only, and no checksums.
  */
 final class ExportFiles implements CollectionSource {
-    private static final String MANIFEST = "export_manifest.json";
+    static final String MANIFEST = "export_manifest.json";
     private static final String TYPE = "lynsedb-collection-export";
     private static final String FORMAT = "lynsedb-collection-jsonl-binary-export";
     private static final String BYTE_ORDER = "little-endian";

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,11 +34,13 @@ import java.util.stream.Stream;
 public final class LocalSnapshotFiles implements SnapshotFileStore {
     private static final String CHECKSUM_FILE = "stream.sha256";
 
+    private final Path snapshotRoot;
     private final Path root;
     private final SnapshotService service;
 
     public LocalSnapshotFiles(Path snapshotRoot, SnapshotService service) {
         this.root = snapshotRoot.toAbsolutePath().normalize().resolve("collection-snapshots");
+        this.snapshotRoot = snapshotRoot;
         this.service = service;
     }
 
@@ -155,6 +158,15 @@ public final class LocalSnapshotFiles implements SnapshotFileStore {
             throw internal(directory, failed);
         }
         return files;
+    }
+
+    @Override
+    public List<String> findOlder(CollectionName collection, Instant before) {
+        try {
+            return OlderSnapshots.find(snapshotRoot, collection.collection(), before);
+        } catch (IOException failed) {
+            throw internal(snapshotRoot, failed);
+        }
     }
 
     private static SnapshotFile describe(Path path, SnapshotFileName name) throws IOException {

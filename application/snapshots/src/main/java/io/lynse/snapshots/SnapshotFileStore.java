@@ -2,6 +2,7 @@ package io.lynse.snapshots;
 
 import io.lynse.model.CollectionName;
 
+import java.time.Instant;
 import java.util.List;
 
 /** The snapshot files of one process. A file outlives its collection. */
@@ -21,4 +22,9 @@ public interface SnapshotFileStore {
 
     /** Deletes a file. Returns false if it does not exist. */
     boolean delete(CollectionName collection, SnapshotFileName name);
+
+    /**
+     * Returns the location of each snapshot or export of a collection that was begun before a time.
+     */
+    List<String> findOlder(CollectionName collection, Instant before);
 }

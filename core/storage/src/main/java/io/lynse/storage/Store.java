@@ -243,6 +243,11 @@ public final class Store implements AutoCloseable {
         return checkpoints.erasedLsn();
     }
 
+    /** See {@link Checkpoints#measureErasedLsn}. */
+    public Lsn measureErasedLsn() {
+        return checkpoints.measureErasedLsn();
+    }
+
     public DiskGuard diskGuard() {
         return disk;
     }

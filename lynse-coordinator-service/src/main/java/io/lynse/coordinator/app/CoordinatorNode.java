@@ -18,6 +18,7 @@ import io.lynse.coordinator.collection.Reconciler;
 import io.lynse.coordinator.collection.SwitchGate;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterBackend;
+import io.lynse.coordinator.database.ClusterErasures;
 import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.failover.MonitorContext;
@@ -53,10 +54,12 @@ import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backup.BackupRoutes;
+import io.lynse.http.erasure.ErasureRoutes;
 import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
+import io.lynse.maintenance.erasure.ErasureTarget;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
@@ -98,6 +101,7 @@ import java.util.UUID;
     HttpApi.class,
     LokiRoutes.class,
     BackupRoutes.class,
+    ErasureRoutes.class,
     CoordinatorOverview.class,
     CoordinatorHealth.class,
     CoordinatorPeering.class,
@@ -415,6 +419,12 @@ public class CoordinatorNode {
             LeaseElector lease,
             PromotionStats promotions) {
         return new ClusterMetrics(authority, health, breakers, owners, lease, promotions);
+    }
+
+    @Bean
+    ErasureTarget erasureTarget(
+            MetadataAuthority authority, GroupCalls groups, ShardClients shards) {
+        return new ClusterErasures(new CatalogLookup(authority), groups, shards);
     }
 
     @Bean

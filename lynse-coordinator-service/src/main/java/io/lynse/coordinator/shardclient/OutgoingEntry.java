@@ -11,6 +11,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
@@ -26,6 +27,7 @@ import io.lynse.query.api.DeletionEntry;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.EntryWire;
+import io.lynse.wire.ErasureWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.ReshardWire;
 import io.lynse.wire.RetentionWire;
@@ -311,6 +313,11 @@ public final class OutgoingEntry {
                     .setIndexParameters(IndexWire.message(indexParameters(collection, mode)));
         }
         return out.build();
+    }
+
+    /** Creates an entry that starts an erasure. It is idempotent, and needs format level 13. */
+    public static OutgoingEntry eraseRows(RowErasure erasure) {
+        return new OutgoingEntry(EntryType.ERASE_ROWS, ErasureWire.message(erasure));
     }
 
     /** Creates an entry that removes vectors from a generation. It needs format level 12. */

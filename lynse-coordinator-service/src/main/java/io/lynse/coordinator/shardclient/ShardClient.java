@@ -21,18 +21,21 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
+import io.lynse.model.RowErasure;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.SkippedEvents;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
+import io.lynse.wire.ErasureWire;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.IndexWire;
@@ -505,6 +508,16 @@ public final class ShardClient {
         if (report.declarationsHash() instanceof Long reported
                 && report.clusterId().equals(sent.image().clusterId()))
             declarations.startUpdate(sent.image(), sent.group().id(), reported);
+    }
+
+    public RowErasure.Progress erasureProgress(Deadline deadline) {
+        var request = MeasureStorageRequest.newBuilder().setWithErasures(true).build();
+        var reply =
+                calls.call(
+                        CallErrors.Kind.READ, () -> calls.stub(deadline).measureStorage(request));
+        return new RowErasure.Progress(
+                reply.getErasuresList().stream().map(ErasureWire::applied).toList(),
+                new Lsn(reply.getErasedLsn()));
     }
 
     /** Measures the member's disk, and its part of a collection unless that is null. */

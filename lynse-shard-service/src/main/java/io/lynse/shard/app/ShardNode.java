@@ -16,16 +16,19 @@ import io.lynse.http.app.RestoreFilter;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.backup.BackupRoutes;
+import io.lynse.http.erasure.ErasureRoutes;
 import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
+import io.lynse.maintenance.erasure.ErasureTarget;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.net.NodeHostName;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.backup.StandaloneBackupSource;
 import io.lynse.shard.database.CollectionLimits;
 import io.lynse.shard.database.EngineBackend;
+import io.lynse.shard.database.StandaloneErasures;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.GrpcWebBridge;
 import io.lynse.shard.grpc.MemberClients;
@@ -105,6 +108,7 @@ import java.util.function.Supplier;
     HttpApi.class,
     LokiRoutes.class,
     BackupRoutes.class,
+    ErasureRoutes.class,
     ShardNodeHealth.class,
     ShardNodeStreams.class,
     StandaloneOverview.class,
@@ -268,6 +272,11 @@ public class ShardNode {
     @Bean
     BackupSource backupSource(MemberRuntime member) {
         return new StandaloneBackupSource(member.membership(), member.uploader());
+    }
+
+    @Bean
+    ErasureTarget erasureTarget(MemberRuntime member) {
+        return new StandaloneErasures(member.engine(), member.membership());
     }
 
     @Bean(initMethod = "start")

@@ -20,6 +20,7 @@ import io.lynse.engine.apply.VectorOperation.DeleteBlob;
 import io.lynse.engine.apply.VectorOperation.DeleteMatching;
 import io.lynse.engine.apply.VectorOperation.DropCollection;
 import io.lynse.engine.apply.VectorOperation.DropDatabase;
+import io.lynse.engine.apply.VectorOperation.EraseRows;
 import io.lynse.engine.apply.VectorOperation.Malformed;
 import io.lynse.engine.apply.VectorOperation.MarkRows;
 import io.lynse.engine.apply.VectorOperation.PurgeVectors;
@@ -143,6 +144,7 @@ public final class EntryValidator {
                     ChangeProperties _,
                     RemoveVectors _,
                     PurgeVectors _,
+                    EraseRows _,
                     DefineVectorField _,
                     SetAccess _,
                     SwitchCollection _,

@@ -2,12 +2,15 @@ package io.lynse.shard.entry;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.apply.VectorOperation;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
+import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.change.RowChange;
@@ -49,6 +52,8 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
     private CompletableFuture<ApplyResult> checkAndSubmit(
             ParsedEntry entry, RequestMemory memory, Deadline deadline) {
         rejectRemovedVectors(entry);
+        if (entry.decoded().entry() instanceof VectorOperation.EraseRows(var erasure))
+            requireSingleGeneration(erasure);
         Supplier<CompletableFuture<ApplyResult>> submission = () -> submit(entry, memory, deadline);
         // A retry must get the result of its first attempt, even if the filter is slower by now.
         return switch (entry.decoded().entry()) {
@@ -75,6 +80,20 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
             case VectorOperation.AttachVectors(_, AttachmentBatch.Named named, _) ->
                     removed.requireField(named.field());
             default -> {}
+        }
+    }
+
+    /** An erasure would miss the rows of a generation whose drop has not reached this group. */
+    private void requireSingleGeneration(RowErasure erasure) {
+        for (CollectionInfo each : engine().catalog().generations()) {
+            if (each.name().equals(erasure.name()) && !each.id().equals(erasure.collection())) {
+                throw new LynseException(
+                        new LynseError.Conflict(
+                                "a shard group still has another generation of "
+                                        + erasure.name()
+                                        + "; repeat the erasure when its drop or resharding has"
+                                        + " ended"));
+            }
         }
     }
 

@@ -5,12 +5,13 @@ import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionStats;
 import io.lynse.shard.metrics.DiskUsage;
+import io.lynse.wire.ErasureWire;
 import io.lynse.wire.v1.MeasureStorageReply;
 import io.lynse.wire.v1.MeasureStorageRequest;
 
 import java.nio.file.Path;
 
-/** Measures a member's disk and the files of a collection, for the check before a resharding. */
+/** Measures a member's disk, the files of a collection, and the progress of erasures. */
 final class StorageMeter {
     private StorageMeter() {}
 
@@ -18,6 +19,12 @@ final class StorageMeter {
         var reply =
                 MeasureStorageReply.newBuilder()
                         .setDiskSpareBytes(engine.health().disk().spareBytes());
+        if (request.getWithErasures()) {
+            reply.setErasedLsn(engine.storage().requireStore().erasedLsn().value());
+            engine.catalog()
+                    .erasures()
+                    .forEach(each -> reply.addErasures(ErasureWire.message(each)));
+        }
         if (request.getCollectionId() == 0) return reply.build();
         CollectionId id =
                 Replies.decode("collection_id", () -> new CollectionId(request.getCollectionId()));

@@ -195,7 +195,7 @@ public final class BlockUploader implements AutoCloseable {
     }
 
     /**
-     * The restore point can be a checkpoint from before this member erased deleted events from its
+     * The restore point can be a checkpoint from before this member erased events or rows from its
      * files. Only a write causes another upload, so this appends an entry that changes nothing.
      */
     private void uploadAfterErasure(UploadTarget target, @Nullable Fence fence) {

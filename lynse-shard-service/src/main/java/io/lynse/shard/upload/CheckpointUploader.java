@@ -331,7 +331,10 @@ public final class CheckpointUploader implements AutoCloseable {
                     found != null
                             && source.isInHistory(found.epoch(), found.lsn())
                             && source.hasOnlyChecksums(found.lsn(), lastChange);
-            if (found != null && upToDate && current.publisher.hasFiles(found)) {
+            if (found != null
+                    && upToDate
+                    && found.erasedLsn().compareTo(source.erasedLsn()) >= 0
+                    && current.publisher.hasFiles(found)) {
                 return onCovered(current, found, lastChange, startNanos, false);
             }
             synchronized (this) {

@@ -3,6 +3,7 @@ package io.lynse.shard.upload;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.objectstore.claim.SweepHold;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
@@ -286,10 +287,11 @@ final class ManifestPublisher {
         if (check) plan = plan().lost(missingFiles(plan().files()));
         StoredManifest manifest;
         var corrupt = new HashSet<String>();
+        Lsn erased = source.erasedLsn();
         try (SnapshotLease lease = source.lease()) {
             StreamInventory inventory = StreamInventory.of(lease);
             manifest =
-                    uploadFiles(lease, corrupt)
+                    uploadFiles(lease, erased, corrupt)
                             .omitting(corrupt)
                             .manifest(
                                     lease.lsn(),
@@ -357,7 +359,7 @@ final class ManifestPublisher {
     }
 
     /** Adds the keys of corrupt log segments to {@code corrupt}. */
-    private UploadPlan uploadFiles(SnapshotLease lease, Set<String> corrupt) {
+    private UploadPlan uploadFiles(SnapshotLease lease, Lsn erased, Set<String> corrupt) {
         Map<SnapshotFile, Integer> indexes = LeasedObject.indexes(lease);
         corruptSegments.retainAll(indexes.keySet());
         // A stored pack already prevents a rollback.
@@ -368,7 +370,7 @@ final class ManifestPublisher {
                 object -> upload(object, new LeasedObject(lease, indexes, object));
         // A pack with a corrupt segment is planned again without that segment.
         do {
-            plan = plan().next(List.copyOf(indexes.keySet()), policy);
+            plan = plan().next(List.copyOf(indexes.keySet()), policy, erased);
             uploadMissing(object -> !object.isCatalog(), upload);
         } while (plan().missing().stream().anyMatch(object -> object.files().size() > 1));
         uploadMissing(PlannedObject::isCatalog, upload);

@@ -112,6 +112,17 @@ final class UploadSource implements AutoCloseable {
         }
     }
 
+    /** Returns the entry up to which later checkpoints have no erased data. Blocks. */
+    Lsn erasedLsn() {
+        storageLock.lock();
+        try {
+            if (closed) throw unavailable("this node is stopping");
+            return storage.requireStore().measureErasedLsn();
+        } finally {
+            storageLock.unlock();
+        }
+    }
+
     Lsn lastChange() {
         return storage.lastChangeLsn();
     }

@@ -57,6 +57,7 @@ import java.util.Map;
             AlertsCommand.class,
             CollectionsCommand.class,
             SearchCommand.class,
+            EraseCommand.class,
             StatusCommand.class,
             QueriesCommand.class,
             ClusterCommand.class,

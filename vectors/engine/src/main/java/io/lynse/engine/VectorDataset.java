@@ -118,6 +118,8 @@ final class VectorDataset implements Dataset {
 
     void openCollections(Map<CollectionId, Lsn> flushed) {
         collections.deleteOrphans(catalog());
+        if (!catalog().erasures().isEmpty())
+            collections.resumeErasure(catalog().erasures().getLast().lsn());
         for (CollectionRecord record : catalog().storedRecords()) {
             collections.open(record, flushed.getOrDefault(record.info().id(), Lsn.NONE));
         }

@@ -7,8 +7,11 @@ import io.lynse.snapshots.SnapshotFile;
 import io.lynse.snapshots.SnapshotFileName;
 import io.lynse.snapshots.SnapshotFileStore;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** The snapshot files of another coordinator, as its {@link SnapshotFileServlet} serves them. */
@@ -31,6 +34,16 @@ record RemoteSnapshotFiles(SnapshotPeers peers, String address) implements Snaps
     public boolean delete(CollectionName collection, SnapshotFileName name) {
         HttpResponse<byte[]> response = post("delete", collection, "&name=" + name);
         return !SnapshotCalls.isUnknownRoute(response) && body(response).length > 0;
+    }
+
+    @Override
+    public List<String> findOlder(CollectionName collection, Instant before) {
+        byte[] paths = body(post("older", collection, "&before=" + before.toEpochMilli()));
+        return JsonMapper.shared()
+                .readTree(paths)
+                .valueStream()
+                .map(path -> path.asString() + " on " + address)
+                .toList();
     }
 
     private HttpResponse<byte[]> post(String operation, CollectionName collection, String more) {

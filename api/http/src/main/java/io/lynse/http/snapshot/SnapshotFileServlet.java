@@ -18,7 +18,10 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 
 /** Receives the {@link SnapshotCalls} of other coordinators. */
@@ -50,6 +53,13 @@ public final class SnapshotFileServlet extends HttpServlet {
         CollectionName collection = collection(query, "collection_name");
         return switch (query.text("operation")) {
             case "list" -> SnapshotCalls.encode(local.list(collection));
+            case "older" ->
+                    JsonMapper.shared()
+                            .writeValueAsBytes(
+                                    local.findOlder(
+                                            collection,
+                                            Instant.ofEpochMilli(
+                                                    query.nonNegativeLong("before", 0))));
             case "read" -> {
                 BodyFilter.memory(request).countHeap(SnapshotFileStore.CHUNK_BYTES);
                 yield local.read(collection, name(query), query.nonNegativeLong("offset", 0));

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.InputStream;
 import java.net.http.HttpResponse;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +71,23 @@ public final class SnapshotFiles {
             }
         }
         return List.copyOf(byName.values());
+    }
+
+    /**
+     * Returns {@link SnapshotFileStore#findOlder} of all processes. A process that cannot be
+     * searched contributes its error, because it may have such files.
+     */
+    public List<String> findOlder(CollectionName collection, Instant before) {
+        Caller.scope().require(collection);
+        var found = new ArrayList<String>();
+        for (SnapshotFileStore store : stores()) {
+            try {
+                found.addAll(store.findOlder(collection, before));
+            } catch (LynseException failed) {
+                found.add("unknown: " + failed.error().message());
+            }
+        }
+        return found;
     }
 
     /** Returns the description of a snapshot, or empty if no process has it. */

@@ -93,6 +93,18 @@ Writes:
       params: {status: string, deleted~: integer}
     POST /restore: {summary: Undelete rows, headers: *idempotent, body: {<<: *collection, ids: Ids}, params: {status: string}}
     POST /compact: {summary: Remove deleted rows permanently, body: *collection, params: {vectors_removed: integer}}
+    POST /erase:
+      summary: Compact, and start to remove deleted and overwritten rows from all disks and the object store
+      body: {<<: *collection, dropped~: boolean}
+      params: {erasure_id: string, vectors_removed: integer}
+    POST /erasure_status:
+      summary: List the members, objects, backups and snapshots that can still have erased rows
+      body: {<<: *collection, erasure_id~: string}
+      params:
+        {erasure_id: string, requested: string,
+         state: {type: string, enum: [interrupted, erasing, copies_remain, awaiting_sweep, complete]},
+         pending_members: [{group: string, node: string, error: string}], pending_objects: integer,
+         backups: [string], snapshots: [string]}
 
 Search:
   description: Hits are ordered best first, and ties are ordered by id.

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
@@ -35,8 +36,8 @@ import java.util.zip.CRC32;
  * CLUSTER/losses/group-GROUP
  * CLUSTER/groups/GROUP/eEPOCH/claims/TOKEN
  * CLUSTER/groups/GROUP/eEPOCH/manifests/SERIAL
- * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-PATH
- * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-pack-NUMBER
+ * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL[-xERASED_LSN]-CRC32-PATH
+ * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL[-xERASED_LSN]-CRC32-pack-NUMBER
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID.seg
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID-rDELETION_LSN.seg
  * </pre>
@@ -53,6 +54,7 @@ public final class BucketLayout {
     // File systems limit a name to 255 bytes, and the directory store maps each level to a name.
     private static final int ENCODED_NAME_LENGTH_MAX = 220;
     private static final Pattern BACKUP_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final Pattern ERASED = Pattern.compile("/files/\\d{19}-x([0-8]\\d{18})-");
     private static final HexFormat HEX = HexFormat.of();
     private static final HexFormat UPPER_HEX = HEX.withUpperCase();
 
@@ -182,6 +184,23 @@ public final class BucketLayout {
         }
         return filesPrefix(cluster, group, epoch)
                 + fileName(serial, (int) crc.getValue(), "pack-" + number);
+    }
+
+    /**
+     * Adds {@code -xLSN} after the serial of a file's key, unless the LSN is {@link Lsn#NONE}.
+     *
+     * @param erased the uploading member had completed the erasures up to this entry
+     */
+    public static String withErasedLsn(String fileKey, Lsn erased) {
+        if (erased.equals(Lsn.NONE)) return fileKey;
+        int at = fileKey.lastIndexOf('/') + 1 + DIGITS;
+        return fileKey.substring(0, at) + "-x" + digits(erased.value()) + fileKey.substring(at);
+    }
+
+    /** Returns the LSN of {@link #withErasedLsn}. */
+    public static Lsn erasedLsn(String fileKey) {
+        Matcher erased = ERASED.matcher(fileKey);
+        return erased.find() ? new Lsn(number(erased.group(1))) : Lsn.NONE;
     }
 
     public static String filesPrefix(String cluster, ShardGroupId group, Epoch epoch) {

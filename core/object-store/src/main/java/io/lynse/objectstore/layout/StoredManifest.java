@@ -168,6 +168,20 @@ public record StoredManifest(
                 : this;
     }
 
+    /** Returns the entry up to which the files have no erased rows. */
+    public Lsn erasedLsn() {
+        return erasedLsn(files);
+    }
+
+    /** Like {@link #erasedLsn()}. Every upload stores a new catalog, whose key has that LSN. */
+    public static Lsn erasedLsn(List<ManifestFile> files) {
+        return files.stream()
+                .filter(ManifestFile::isCatalog)
+                .map(each -> BucketLayout.erasedLsn(each.key()))
+                .findFirst()
+                .orElse(Lsn.NONE);
+    }
+
     public boolean hasPacks() {
         return files.stream().anyMatch(ManifestFile::isPacked);
     }

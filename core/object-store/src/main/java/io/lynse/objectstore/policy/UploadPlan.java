@@ -91,6 +91,17 @@ public final class UploadPlan {
 
     /** Returns the plan of the next attempt, whether this attempt has succeeded or failed. */
     public UploadPlan next(List<SnapshotFile> snapshot, PackPolicy policy) {
+        return next(snapshot, policy, Lsn.NONE);
+    }
+
+    /**
+     * Like {@link #next(List, PackPolicy)}. A new erasure retires all packs with dead space.
+     *
+     * @param erased the member had completed the erasures up to this entry before the snapshot
+     */
+    public UploadPlan next(List<SnapshotFile> snapshot, PackPolicy policy, Lsn erased) {
+        boolean purge =
+                dropsCollection(snapshot) || erased.compareTo(StoredManifest.erasedLsn(files)) > 0;
         var added = new LinkedHashSet<>(snapshot);
         // EpochHandover needs a new catalog from every attempt. Sorting by key keeps files of a
         // similar age together.
@@ -105,8 +116,7 @@ public final class UploadPlan {
                         .toList();
         live.forEach(each -> added.remove(each.file()));
         var entries = new HashMap<SnapshotFile, ManifestFile>();
-        policy.reusable(live, dropsCollection(snapshot))
-                .forEach(each -> entries.put(each.file(), each));
+        policy.reusable(live, purge).forEach(each -> entries.put(each.file(), each));
         List<SnapshotFile> moved =
                 live.stream()
                         .map(ManifestFile::file)
@@ -123,6 +133,7 @@ public final class UploadPlan {
                                     cluster, group, epoch, serial + 1, object.getFirst())
                             : BucketLayout.pack(
                                     cluster, group, epoch, serial + 1, missing.size(), object);
+            key = BucketLayout.withErasedLsn(key, erased);
             missing.add(key);
             long bytes = object.stream().mapToLong(SnapshotFile::bytes).sum();
             long offset = 0;

@@ -358,6 +358,21 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return eraser.erasedLsn();
     }
 
+    /**
+     * Like {@link #erasedLsn}, but also finds an erasure that was complete before a restart.
+     * Blocks.
+     */
+    public Lsn measureErasedLsn() {
+        checkpointLock.lock();
+        try {
+            if (eraser.isUnfinished() && !wal.isStalled())
+                eraser.tryComplete(files.erasure().upTo());
+            return eraser.erasedLsn();
+        } finally {
+            checkpointLock.unlock();
+        }
+    }
+
     @GuardedBy("checkpointLock")
     private WrittenCatalog commit(Source applied) {
         Lsn upTo = appliedLsn.get();

@@ -52,6 +52,11 @@ final class LogEraser {
         boolean overdue = erasure.phase() != Erasure.Phase.REWRITING && isOverdue(upTo, limits);
         if (overdue) wal.retention().expirePins();
         wal.retention().trimTo(covered.next(), overdue ? limits.withoutFollowers() : limits);
+        tryComplete(upTo);
+    }
+
+    /** Completes the erasure if its entries are trimmed and the dataset's files are gone. */
+    void tryComplete(Lsn upTo) {
         if (upTo.compareTo(erasedInLog) > 0 && wal.eraseTrimmed(upTo)) erasedInLog = upTo;
         if (erasedInLog.equals(upTo)
                 && files.erasure().equals(new Erasure(upTo, Erasure.Phase.DONE))) {

@@ -80,9 +80,8 @@ record CombinedFiles(DatasetFiles first, DatasetFiles second) implements Dataset
         second.deleteDroppedDirectories(persisted, retained);
     }
 
-    /** Only the second dataset erases data. */
     @Override
     public Erasure erasure() {
-        return second.erasure();
+        return first.erasure().and(second.erasure());
     }
 }

@@ -2,6 +2,9 @@ package io.lynse.storage.dataset;
 
 import io.lynse.model.cluster.Lsn;
 
+import java.util.Collections;
+import java.util.List;
+
 /**
  * The progress of a dataset in removing deleted data from its files. Storage removes the same data
  * from the log.
@@ -17,5 +20,12 @@ public record Erasure(Lsn upTo, Phase phase) {
         /** Only commits, pins and running reads keep such files. */
         RETAINED,
         DONE
+    }
+
+    /** Returns the combined progress of two datasets that share a log. */
+    public Erasure and(Erasure other) {
+        return new Erasure(
+                Collections.max(List.of(upTo, other.upTo)),
+                Collections.min(List.of(phase, other.phase)));
     }
 }

@@ -74,7 +74,7 @@ class DeletionsIT {
                     /snapshot_database /export_collection /api/v1/ingest /api/v1/ingest/raw
                     /api/v1/queries /api/v1/queries/{} /api/v1/alerts/test /api/v1/alerts/rules/{}
                     /cluster/reshard /cluster/reshard/cancel /cluster/reshard/finish
-                    /cluster/backup/create /cluster/backup/verify /cluster/switchover
+                    /cluster/backup/create /cluster/backup/verify /erasure_status /cluster/switchover
                     /cluster/add-replica /cluster/remove-replica /cluster/mark-stale /cluster/rebuild
                     /cluster/move /cluster/resume-uploads /cluster/set-min-active-members
                     /cluster/add-group /cluster/change-owners /cluster/drain /cluster/forget
@@ -94,6 +94,7 @@ class DeletionsIT {
             /cluster/set-retention 'retention': '1ms', 'confirm': true
             /delete ~, 'ids': [1]
             /compact ~
+            /erase ~
             /required_collection ~, 'drop_if_exists': true
             /upsert ~, 'ids': [1], 'vectors': [[9]]
             /replace ~, 'ids': [1], 'vectors': [[9]]

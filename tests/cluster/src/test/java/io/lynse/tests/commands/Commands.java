@@ -13,15 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs {@code lynse} commands against one server. They run in this JVM, which saves its start. */
-record Commands(Api api) {
+public record Commands(Api api) {
 
     /** Asserts that the command succeeds, and returns its standard output. */
-    String run(String... arguments) {
+    public String run(String... arguments) {
         return run(0, arguments).out();
     }
 
     /** Asserts that the command fails, and returns its standard output. */
-    String runAndFail(String... arguments) {
+    public String runAndFail(String... arguments) {
         return run(1, arguments).out();
     }
 

@@ -191,6 +191,8 @@ class FinalizeUpgradeIT {
         await().atMost(Server.TIMEOUT).until(() -> server.api().get("/readyz").status() == 200);
         assertThat(uploadsPacks(server.api())).as("packs").isFalse();
         assertThat(mergesBatches(server)).as("sequences").isFalse();
+        assertThat(new Commands(server.api()).errorOf("erase", "db1/c", "--yes"))
+                .contains("finalize-upgrade");
         assertThat(storedOfTwoPushes(server.api(), word)).isEqualTo(2);
         assertThat(server.api().metric("lynse_upgrade_finalized")).isZero();
         assertThat(new Commands(server.api()).run("status")).contains(PENDING);

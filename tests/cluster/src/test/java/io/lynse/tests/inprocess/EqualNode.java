@@ -27,7 +27,7 @@ public record EqualNode(Server server, int clusterPort, int qdrantRestPort, int 
     }
 
     /** Forms a cluster, with Spring properties that have no YAML key. */
-    static EqualNode seed(Path directory, String id, String yaml, Map<String, ?> properties)
+    public static EqualNode seed(Path directory, String id, String yaml, Map<String, ?> properties)
             throws IOException {
         List<Integer> ports = FreePorts.find(4);
         return start(directory, id, "meta, ingest, query", ports.get(1), ports, yaml, properties);

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Starts coordinators for the tests of this package. */
-final class StreamCoordinators {
+public final class StreamCoordinators {
     private StreamCoordinators() {}
 
     /**
@@ -30,7 +30,7 @@ final class StreamCoordinators {
      *
      * @param groups the {@code shard_groups} of the cluster file
      */
-    static Server start(
+    public static Server start(
             Path directory,
             String id,
             List<Map<String, ?>> groups,
@@ -39,7 +39,7 @@ final class StreamCoordinators {
         return start(directory, id, groups, owner, Map.of("lynse.logs.retention", retention));
     }
 
-    static Server start(
+    public static Server start(
             Path directory,
             String id,
             List<Map<String, ?>> groups,
@@ -77,7 +77,7 @@ final class StreamCoordinators {
         return api.send("DELETE", "/api/v1/indexes/" + stream, Map.of(), new byte[0]);
     }
 
-    static void awaitStatus(Api api, String expected) {
+    public static void awaitStatus(Api api, String expected) {
         await().atMost(Server.TIMEOUT)
                 .until(() -> status(api).path("status").asString().equals(expected));
     }

@@ -21,6 +21,7 @@ import io.lynse.model.CollectionSwitch;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowErasure;
 import io.lynse.model.RowId;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
@@ -87,6 +88,7 @@ public final class CollectionUpdates {
                     VectorOperation.DeleteBlob _,
                     VectorOperation.CopyRows _ ->
                     execute(lsn, entry);
+            case VectorOperation.EraseRows(var erasure) -> erase(lsn, erasure);
             // Without a companion, the entry was rejected or its collection has been dropped.
             case VectorOperation.WriteBlob blob ->
                     hasBlobs(blob.id()) ? execute(lsn, entry) : new Rejected(notFound(blob.id()));
@@ -179,6 +181,10 @@ public final class CollectionUpdates {
                     yield new RowsMarked();
                 }
                 case VectorOperation.Compact(var id) -> compact(lsn, id);
+                case VectorOperation.EraseRows(var erasure) -> {
+                    catalog = catalog.withErasure(new RowErasure.Applied(erasure, lsn));
+                    yield erase(lsn, erasure);
+                }
                 case VectorOperation.RemoveVectors remove -> removeVectors(remove);
                 case VectorOperation.PurgeVectors purge -> purgeVectors(lsn, purge);
                 case VectorOperation.SetAccess set -> setAccess(lsn, set);
@@ -276,6 +282,12 @@ public final class CollectionUpdates {
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
         }
+    }
+
+    private Result erase(Lsn lsn, RowErasure erasure) {
+        CollectionId id = erasure.collection();
+        collections.erase(lsn, id == null ? null : catalog.record(id));
+        return new DatabaseChanged();
     }
 
     private Result removeVectors(VectorOperation.RemoveVectors remove) {

@@ -26,6 +26,7 @@ import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.AliasWire;
 import io.lynse.wire.DefinitionWire;
+import io.lynse.wire.ErasureWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.RowChangeWire;
 import io.lynse.wire.SavedObjectWire;
@@ -40,6 +41,7 @@ import io.lynse.wire.v1.DefineCollection;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.EraseRows;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.SumRows;
@@ -200,6 +202,10 @@ public final class EntryDecoder {
             case DEFINE_VECTOR_FIELD, DEFINE_VECTOR_FIELD_V2 ->
                     AttachmentEntries.defineVectorField(payload);
             case REMOVE_VECTORS -> AttachmentEntries.removeVectors(payload);
+            case ERASE_ROWS ->
+                    DecodedEntry.anonymous(
+                            new VectorOperation.EraseRows(
+                                    ErasureWire.erasure(parse(EraseRows.parser(), payload))));
             case PURGE_VECTORS -> AttachmentEntries.purgeVectors(payload);
             case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
             case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);

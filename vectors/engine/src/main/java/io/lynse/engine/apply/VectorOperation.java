@@ -16,6 +16,7 @@ import io.lynse.model.FormatLevel;
 import io.lynse.model.Ids;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.RowBatch;
+import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
@@ -69,6 +70,9 @@ public sealed interface VectorOperation extends Operation {
     /** Rewrites rows without some vectors. */
     record PurgeVectors(CollectionId id, Ids ids, RemovedVectors removed)
             implements VectorOperation {}
+
+    /** Starts an erasure. It changes no row that a request can read. */
+    record EraseRows(RowErasure erasure) implements VectorOperation {}
 
     record DropCollection(CollectionId id) implements VectorOperation {}
 
@@ -195,6 +199,7 @@ public sealed interface VectorOperation extends Operation {
             case SetAccess _, CopyRows _, CopyBlobs _ -> FormatLevel.RESHARDING;
             case SwitchCollection _, AbandonLoad _ -> FormatLevel.ATOMIC_LOADS;
             case RemoveVectors _, PurgeVectors _ -> FormatLevel.VECTOR_STORAGE;
+            case EraseRows _ -> FormatLevel.DATA_SAFETY;
             default -> FormatLevel.VECTORS;
         };
     }
@@ -236,7 +241,7 @@ public sealed interface VectorOperation extends Operation {
             case SetAccess set ->
                     set.create() != null && set.access().mode() == CollectionAccess.Mode.RECEIVING;
             // These entries free space, immediately or later.
-            case RemoveVectors _ -> false;
+            case RemoveVectors _, EraseRows _ -> false;
             case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
             case DeleteMatching _, DeleteBlob _, SwitchCollection _, AbandonLoad _ -> false;
             // A claim precedes a write, which is checked separately.

@@ -4,6 +4,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
+import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
@@ -68,4 +69,7 @@ public interface Catalog {
 
     /** Returns the highest {@link io.lynse.model.FormatLevel} of any applied entry. */
     int formatLevel();
+
+    /** Returns the latest erasures of rows, in LSN order. */
+    List<RowErasure.Applied> erasures();
 }

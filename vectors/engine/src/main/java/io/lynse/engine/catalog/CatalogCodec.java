@@ -10,6 +10,7 @@ import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.EntryWire;
+import io.lynse.wire.ErasureWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.ReshardWire;
 import io.lynse.wire.Wire;
@@ -35,6 +36,7 @@ public final class CatalogCodec {
         out.setUsesRemovedVectors(catalog.usesRemovedVectors());
         out.setUsesHiddenCollections(catalog.usesHiddenCollections());
         for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
+        catalog.erasures().forEach(each -> out.addErasures(ErasureWire.message(each)));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
             out.addSkippedCollectionIds(
                     SkippedCollectionIds.newBuilder().setStart(range.start()).setEnd(range.end()));
@@ -98,6 +100,8 @@ public final class CatalogCodec {
                         records.values(),
                         state.getNextCollectionId(),
                         skipped);
+        for (var each : state.getErasuresList())
+            image = image.withErasure(ErasureWire.applied(each));
         if (savedObjectsAfter != null) image = image.withSavedObjectsAfter(savedObjectsAfter);
         if (state.getUsesRemovedVectors()) return image.withRemovedVectorsUsed();
         if (state.getUsesHiddenCollections()) return image.withHiddenCollectionsUsed();

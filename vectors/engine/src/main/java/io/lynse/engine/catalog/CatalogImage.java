@@ -7,6 +7,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionProperties;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.cluster.Lsn;
@@ -41,7 +42,10 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                     1,
                     SkippedIds.NONE,
                     FormatLevel.VECTORS,
-                    null);
+                    null,
+                    List.of());
+
+    private static final int ERASURES_MAX = 1_000;
 
     private final SortedSet<String> databases;
     private final TreeMap<Long, CollectionRecord> byId;
@@ -50,6 +54,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     private final SkippedIds skipped;
     private final int formatLevel; // The highest FormatLevel of any applied entry.
     private final @Nullable CollectionRecord savedObjects;
+    private final List<RowErasure.Applied> erasures;
 
     private CatalogImage(
             SortedSet<String> databases,
@@ -58,7 +63,9 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
             long nextId,
             SkippedIds skipped,
             int formatLevel,
-            @Nullable CollectionRecord savedObjects) {
+            @Nullable CollectionRecord savedObjects,
+            List<RowErasure.Applied> erasures) {
+        this.erasures = erasures;
         this.formatLevel = formatLevel;
         this.savedObjects = savedObjects;
         this.databases = databases;
@@ -81,7 +88,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                         nextId,
                         skipped,
                         FormatLevel.VECTORS,
-                        null);
+                        null,
+                        List.of());
         for (CollectionRecord record : records) image = image.with(record);
         return image;
     }
@@ -248,7 +256,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                 nextId,
                 skipped,
                 formatLevel,
-                new CollectionRecord(info, IndexParameters.NONE, lsn, Lsn.NONE));
+                new CollectionRecord(info, IndexParameters.NONE, lsn, Lsn.NONE),
+                erasures);
     }
 
     @Override
@@ -336,10 +345,30 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                         .with(hidden.visible().withAliases(replaced.aliases()));
     }
 
+    @Override
+    public List<RowErasure.Applied> erasures() {
+        return erasures;
+    }
+
+    /** Records an erasure. Above the limit, the oldest record is evicted. */
+    public CatalogImage withErasure(RowErasure.Applied added) {
+        var kept = erasures.stream().skip(erasures.size() < ERASURES_MAX ? 0 : 1);
+        return new CatalogImage(
+                databases,
+                byId,
+                byName,
+                nextId,
+                skipped,
+                formatLevel,
+                savedObjects,
+                Stream.concat(kept, Stream.of(added)).toList());
+    }
+
     private CatalogImage withLevel(int level) {
         return formatLevel >= level
                 ? this
-                : new CatalogImage(databases, byId, byName, nextId, skipped, level, savedObjects);
+                : new CatalogImage(
+                        databases, byId, byName, nextId, skipped, level, savedObjects, erasures);
     }
 
     public @Nullable CollectionRecord record(CollectionId id) {
@@ -363,14 +392,16 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     public CatalogImage withDatabase(String database) {
         var updated = new TreeSet<>(databases);
         updated.add(database);
-        return new CatalogImage(updated, byId, byName, nextId, skipped, formatLevel, savedObjects);
+        return new CatalogImage(
+                updated, byId, byName, nextId, skipped, formatLevel, savedObjects, erasures);
     }
 
     /** Removes a database, which must have no collections. */
     public CatalogImage withoutDatabase(String database) {
         var updated = new TreeSet<>(databases);
         updated.remove(database);
-        return new CatalogImage(updated, byId, byName, nextId, skipped, formatLevel, savedObjects);
+        return new CatalogImage(
+                updated, byId, byName, nextId, skipped, formatLevel, savedObjects, erasures);
     }
 
     /** Adds or replaces a collection. Its id is never reused. */
@@ -404,7 +435,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                 Math.max(nextId, id + 1),
                 stillSkipped,
                 formatLevel,
-                savedObjects);
+                savedObjects,
+                erasures);
     }
 
     /**

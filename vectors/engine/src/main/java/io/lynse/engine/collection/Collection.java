@@ -28,6 +28,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.copy.UsedIds;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
+import io.lynse.storage.dataset.Erasure;
 import io.lynse.storage.dataset.ScrubRateLimiter;
 
 import org.apache.lucene.index.CorruptIndexException;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * One collection on this node. A single thread applies entries in LSN order. Each entry is applied
@@ -146,6 +148,7 @@ public final class Collection implements AutoCloseable {
             SegmentSet stored = SegmentSet.of(reader, dimension, elementType);
             FileChecksumVerifier.check(path, stored, files.initialCommit().counts());
             files.indexes().start(reader);
+            files.eraser().resume();
             var index = new CollectionIndex(files.merges(), requestedIndex, stored.reader());
             var commits = new CommitState(files, applied);
             var state =
@@ -211,7 +214,7 @@ public final class Collection implements AutoCloseable {
     public void verify(ScrubRateLimiter rateLimiter) {
         if (verified) return;
         ScrubRateLimiter untilClosed = bytes -> failure() == null && rateLimiter.acquire(bytes);
-        verified = state.scrub(CollectionScrub.ofFiles(untilClosed));
+        verified = scrub(CollectionScrub::ofFiles, untilClosed);
     }
 
     /**
@@ -223,7 +226,22 @@ public final class Collection implements AutoCloseable {
     public boolean scrub(ScrubRateLimiter rateLimiter) {
         files.indexes().verify(rateLimiter);
         files.merges().graphs().verify(rateLimiter::acquire);
-        return state.scrub(CollectionScrub.ofFilesAndRows(rateLimiter));
+        return scrub(CollectionScrub::ofFilesAndRows, rateLimiter);
+    }
+
+    /**
+     * A pass can keep replaced files for hours, so it starts again after the rewrite of an erasure.
+     */
+    private boolean scrub(
+            Function<ScrubRateLimiter, CollectionScrub> pass, ScrubRateLimiter rateLimiter) {
+        SegmentEraser eraser = files.eraser();
+        while (true) {
+            int rewrites = eraser.completedRewrites();
+            ScrubRateLimiter untilRewritten =
+                    bytes -> eraser.completedRewrites() == rewrites && rateLimiter.acquire(bytes);
+            if (state.scrub(pass.apply(untilRewritten))) return true;
+            if (eraser.completedRewrites() == rewrites) return false;
+        }
     }
 
     /**
@@ -451,6 +469,21 @@ public final class Collection implements AutoCloseable {
                     if (removed > 0) state.segmentWriter().reopen(rows);
                     return removed;
                 });
+    }
+
+    /** Starts to rewrite the segments that have removed or overwritten rows. */
+    void erase(Lsn lsn) {
+        state.apply(
+                lsn,
+                () -> {
+                    state.flushAll();
+                    files.eraser().start(lsn);
+                    return true;
+                });
+    }
+
+    Erasure.Phase erasurePhase() {
+        return failure() == null ? files.eraser().phase() : Erasure.Phase.REWRITING;
     }
 
     /**

@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -57,6 +58,7 @@ final class CollectionFiles implements AutoCloseable {
     private final GraphMerges merges;
     private final StoredIndexes indexes;
     private final CommitData initialCommit;
+    private final SegmentEraser eraser;
 
     private CollectionFiles(
             Path path,
@@ -73,6 +75,7 @@ final class CollectionFiles implements AutoCloseable {
         this.merges = merges;
         this.indexes = indexes;
         this.initialCommit = initialCommit;
+        eraser = new SegmentEraser(path, writer, merges);
     }
 
     /**
@@ -160,6 +163,10 @@ final class CollectionFiles implements AutoCloseable {
         return indexes;
     }
 
+    SegmentEraser eraser() {
+        return eraser;
+    }
+
     GraphMerges merges() {
         return merges;
     }
@@ -218,13 +225,16 @@ final class CollectionFiles implements AutoCloseable {
 
     /** Runs the first phase of a commit, which fsyncs the files without publishing the commit. */
     void prepareCommit(CommitData data) throws IOException {
-        writer.setLiveCommitData(data.toMap().entrySet());
+        var values = new HashMap<>(data.toMap());
+        values.putAll(eraser.commitData());
+        writer.setLiveCommitData(values.entrySet());
         writer.prepareCommit();
     }
 
     /** Runs the second phase of a commit, which is an atomic rename. */
     void finishCommit() throws IOException {
         writer.commit();
+        eraser.onCommit();
     }
 
     /** Protects the files of the last commit from deletion. A commit must exist. */

@@ -514,7 +514,9 @@ final class CollectionState implements FlushCycle.Owner {
         if (!graphBuilt && segmentNames(now).containsAll(segmentNames(before))) return;
         commits.onSegmentsReplaced(Math.max(0, before.maxDoc() - now.maxDoc()));
         // A graph that is not committed would have to be built again after a crash.
-        if (graphBuilt || commits.wouldFreeMostSpace(now.maxDoc(), (long) dimension * Float.BYTES))
+        if (graphBuilt
+                || files.eraser().awaitsCommit(now)
+                || commits.wouldFreeMostSpace(now.maxDoc(), (long) dimension * Float.BYTES))
             indexScheduler.requestCheckpoint();
     }
 

@@ -2,6 +2,7 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.row.RowCounts;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.storage.dataset.Erasure;
 
 import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,10 @@ final class CommitState {
      */
     boolean needsCommit(Lsn applied) {
         return prepared == null
-                && (!hasCommit || segmentsReplaced || applied.compareTo(committed) > 0);
+                && (!hasCommit
+                        || segmentsReplaced
+                        || files.eraser().phase() != Erasure.Phase.DONE
+                        || applied.compareTo(committed) > 0);
     }
 
     /**

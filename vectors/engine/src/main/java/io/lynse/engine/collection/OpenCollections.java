@@ -16,6 +16,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
+import io.lynse.storage.dataset.Erasure;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.resource.TaskGroup;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,6 +69,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     // Reopened collections that have not replayed the log yet.
     private final Map<CollectionId, Lsn> awaitingReplay = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
+    private volatile Lsn erasureLsn = Lsn.NONE;
     private volatile boolean closed;
 
     public OpenCollections(
@@ -259,11 +262,12 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      */
     public void drop(CollectionRecord record, Lsn lsn) {
         CollectionId id = record.info().id();
+        // Record this first, so that an erasure never overlooks the files.
+        dropped.add(new Dropped(record.created(), lsn, directory(id)));
         Collection previous = open.remove(id);
         if (previous != null) previous.close();
         failed.remove(id);
         declaringRecords.remove(id);
-        dropped.add(new Dropped(record.created(), lsn, directory(id)));
         CollectionRecord companion = record.blobCompanion();
         if (companion != null) drop(companion, lsn);
     }
@@ -281,6 +285,49 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             delete(candidate.directory);
             dropped.remove(candidate);
         }
+    }
+
+    /**
+     * Starts an erasure. An unavailable collection receives the entry when it is reopened.
+     *
+     * @param record null if only the log and dropped collections can have the rows
+     */
+    public void erase(Lsn lsn, @Nullable CollectionRecord record) {
+        if (record != null) {
+            eraseIfAvailable(lsn, record.info().id());
+            eraseIfAvailable(lsn, BlobCompanion.idFor(record.info().id()));
+        }
+        resumeErasure(lsn);
+        indexScheduler.requestCheckpoint();
+    }
+
+    private void eraseIfAvailable(Lsn lsn, CollectionId id) {
+        Collection collection = open.get(id);
+        if (collection == null || collection.hasApplied(lsn)) return;
+        try {
+            // The tombstones of a companion have the keys of deleted blobs.
+            if (BlobCompanion.isCompanionId(id)) collection.compact(collection.applied());
+            collection.erase(lsn);
+        } catch (CollectionUnavailableException alreadyReported) {
+            // The log keeps the entry, and the erasure stays incomplete.
+        }
+    }
+
+    /** Makes {@link #erasure} report on the entries up to the LSN. */
+    public void resumeErasure(Lsn lsn) {
+        if (lsn.compareTo(erasureLsn) > 0) erasureLsn = lsn;
+    }
+
+    @Override
+    public Erasure erasure() {
+        Lsn upTo = erasureLsn;
+        if (upTo.equals(Lsn.NONE)) return Erasure.NONE;
+        var phases = EnumSet.of(Erasure.Phase.DONE);
+        for (Collection each : open.values()) phases.add(each.erasurePhase());
+        // These checks are last, because a collection can leave the map concurrently.
+        if (closed || !failed.isEmpty()) phases.add(Erasure.Phase.REWRITING);
+        if (hasDroppedDirectories()) phases.add(Erasure.Phase.RETAINED);
+        return new Erasure(upTo, Collections.min(phases));
     }
 
     @Override

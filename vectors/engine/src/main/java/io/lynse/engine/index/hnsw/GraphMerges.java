@@ -89,6 +89,7 @@ public final class GraphMerges {
     private final CollectionGraphs graphs;
     private final List<GraphMerge> proposed = new CopyOnWriteArrayList<>();
     private volatile GraphRequest requested = GraphRequest.NONE;
+    private volatile ErasureBound erasure = ErasureBound.NONE;
     private volatile @Nullable Failure failure;
 
     /** Comes from the published segments, because an empty collection may have no dimension. */
@@ -181,6 +182,11 @@ public final class GraphMerges {
         for (GraphMerge running : proposed) {
             if (!Objects.equals(running.spec(), request.main())) running.setAborted();
         }
+    }
+
+    /** Makes later merges rewrite the segments of an erasure, however few rows are deleted. */
+    public void requestRewrites(ErasureBound bound) {
+        erasure = bound;
     }
 
     /** Returns the build counts since the collection was opened. */
@@ -302,12 +308,14 @@ public final class GraphMerges {
             if (isBackingOff()) return null;
             tiered.setMaxMergedSegmentMB(flatSegmentMibMax());
             GraphRequest request = requested;
-            if (!request.hasLinks()) return tieredMerges(trigger, infos, context);
             Set<SegmentCommitInfo> merging = context.getMergingSegments();
             proposed.removeIf(
                     merge ->
                             merge.finished()
                                     || merge.segments.stream().noneMatch(merging::contains));
+            MergeSpecification rewrite = erasureMerge(infos, context, request);
+            if (rewrite != null) return rewrite;
+            if (!request.hasLinks()) return tieredMerges(trigger, infos, context);
             var segments = new ArrayList<GraphPlan.Segment>();
             for (SegmentCommitInfo info : infos) {
                 int live = info.info.maxDoc() - context.numDeletedDocs(info);
@@ -324,6 +332,38 @@ public final class GraphMerges {
                 case GraphPlan.UpToDate(), GraphPlan.TooLarge _ ->
                         flatMerge(trigger, infos, context, request);
             };
+        }
+
+        /**
+         * Rewrites one segment at a time, which limits the disk space and the memory of an erasure.
+         */
+        private @Nullable MergeSpecification erasureMerge(
+                SegmentInfos infos, MergeContext context, GraphRequest request) {
+            ErasureBound bound = erasure;
+            if (bound.equals(ErasureBound.NONE)) return null;
+            List<SegmentCommitInfo> pending =
+                    infos.asList().stream()
+                            .filter(
+                                    info ->
+                                            bound.requiresRewrite(
+                                                    info, context.numDeletedDocs(info)))
+                            .toList();
+            if (pending.isEmpty()
+                    || pending.stream().anyMatch(context.getMergingSegments()::contains))
+                return null;
+            SegmentCommitInfo next = pending.getFirst();
+            int live = next.info.maxDoc() - context.numDeletedDocs(next);
+            if (request.hasLinks()
+                    && hasGraphs(next.info, request)
+                    && live > 0
+                    && GraphHeapEstimate.bytes(live, request.mMax()) <= builds.heapMax()) {
+                return proposed.isEmpty()
+                        ? graphMerge(infos, List.of(next.info.name), request)
+                        : null;
+            }
+            var specification = new MergeSpecification();
+            specification.add(new TrackedMerge(List.of(next)));
+            return specification;
         }
 
         /** Without searches, as in a bulk load, a second merge would only link its rows twice. */
