@@ -7,6 +7,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.objectstore.claim.SweepHold;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.CorruptionMarks;
 import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.LostObjects.LostObject;
 import io.lynse.objectstore.layout.StoredManifest;
@@ -217,7 +218,7 @@ final class ManifestPublisher {
     }
 
     private Set<String> findLosses(StoredManifest manifest) {
-        List<LostObject> lost = LostObjects.find(store, manifest);
+        List<LostObject> lost = LostObjects.findWithCorrupt(store, manifest);
         missingObjects = lost.size();
         losses =
                 lost.isEmpty()
@@ -231,8 +232,11 @@ final class ManifestPublisher {
         return lost.stream().map(LostObject::key).collect(Collectors.toSet());
     }
 
-    private Set<String> missingFiles(List<ManifestFile> files) {
-        return bucket.missingKeys(files.stream().map(ManifestFile::key).toList());
+    private Set<String> lostFiles(List<ManifestFile> files) {
+        List<String> keys = files.stream().map(ManifestFile::key).toList();
+        var lost = new HashSet<>(bucket.missingKeys(keys));
+        lost.addAll(CorruptionMarks.among(store, keys));
+        return lost;
     }
 
     /**
@@ -284,7 +288,7 @@ final class ManifestPublisher {
         source.requireTarget(target);
         claimEpoch();
         boolean check = uploadsUntilCheck == 0;
-        if (check) plan = plan().lost(missingFiles(plan().files()));
+        if (check) plan = plan().lost(lostFiles(plan().files()));
         StoredManifest manifest;
         var corrupt = new HashSet<String>();
         Lsn erased = source.erasedLsn();

@@ -28,7 +28,7 @@ import java.util.Map;
         name = "erase",
         description =
                 "Removes the deleted and overwritten rows of a collection from all disks and the"
-                    + " object store.",
+                        + " object store.",
         sortOptions = false)
 final class EraseCommand implements Runnable {
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(5);
@@ -56,7 +56,7 @@ final class EraseCommand implements Runnable {
             names = "--status",
             description =
                     "show what can still have the rows, and exit with 1 unless the erasure is"
-                        + " complete")
+                            + " complete")
     private boolean status;
 
     @Option(
@@ -73,7 +73,7 @@ final class EraseCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(),
                     "nothing was changed; use either --yes [--dropped] to erase, or --status [--id"
-                        + " ID]");
+                            + " ID]");
         }
         var body =
                 new HashMap<String, Object>(
@@ -98,7 +98,7 @@ final class EraseCommand implements Runnable {
                                 started.path("vectors_removed").asLong()));
         print(
                 "With the defaults, the bytes leave the disks within 10 minutes after their"
-                    + " segments are rewritten,");
+                        + " segments are rewritten,");
         print("and the object store within 26 hours. Older backups and snapshots keep them.");
         print("Use --status to follow the erasure, and to list those copies.");
     }
@@ -131,7 +131,7 @@ final class EraseCommand implements Runnable {
                             "a shard group has not received the erasure; repeat it with --yes";
                     case "copies_remain" ->
                             "the listed copies can have the rows; create new ones, and then delete"
-                                + " these";
+                                    + " these";
                     default -> "the erasure continues in the background";
                 });
     }

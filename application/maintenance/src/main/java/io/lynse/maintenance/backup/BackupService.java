@@ -86,7 +86,7 @@ public final class BackupService implements MeterBinder {
                 state.manifestKeys().stream().map(key -> completeAt(begun, manifest(key))).toList();
         List<String> missing =
                 manifests.stream()
-                        .flatMap(each -> LostObjects.find(store(), each).stream())
+                        .flatMap(each -> LostObjects.findWithCorrupt(store(), each).stream())
                         .map(LostObjects.LostObject::description)
                         .toList();
         // The next leader may already be sweeping, or creating a backup of the same name.

@@ -63,7 +63,7 @@ public final class ErasureService {
             throw new LynseException(
                     new LynseError.Conflict(
                             "the erasure of rows needs a finalized upgrade; run `lynse cluster"
-                                + " finalize-upgrade`"));
+                                    + " finalize-upgrade`"));
         }
         if (collection == null && !dropped)
             throw new LynseException(new LynseError.NotFound("collection", name.collection()));

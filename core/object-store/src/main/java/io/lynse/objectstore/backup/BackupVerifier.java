@@ -1,6 +1,7 @@
 package io.lynse.objectstore.backup;
 
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.CorruptionMarks;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest.ReferencedObject;
 import io.lynse.objectstore.store.ObjectStore;
@@ -10,6 +11,7 @@ import io.lynse.text.Quantities;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Reads every object of a backup, and compares its length and checksum with the manifest's. */
@@ -21,7 +23,8 @@ public final class BackupVerifier {
     }
 
     /**
-     * Returns a report that names every missing or corrupt object.
+     * Returns a report that names every missing or corrupt object, and updates the {@link
+     * CorruptionMarks}.
      *
      * @throws ObjectStoreException if the backup's own object is corrupt, or if the store fails
      */
@@ -36,6 +39,8 @@ public final class BackupVerifier {
         String totalSize = Quantities.decimalSize(backup.bytes());
         var lines = new ArrayList<String>();
         var badKeys = new ArrayList<String>();
+        Set<String> marked =
+                CorruptionMarks.among(store, objects.stream().map(ReferencedObject::key).toList());
         int done = 0;
         long doneBytes = 0;
         for (ReferencedObject object : objects) {
@@ -48,6 +53,8 @@ public final class BackupVerifier {
                                     totalSize));
             try {
                 reader.verify(object);
+                if (marked.contains(object.key()))
+                    updateMark(() -> CorruptionMarks.remove(store, object.key()), lines);
             } catch (ObjectStoreException failed) {
                 String problem =
                         switch (failed.failure()) {
@@ -57,6 +64,9 @@ public final class BackupVerifier {
                         };
                 lines.add(problem + ": " + store.locate(object.key()));
                 badKeys.add(object.key());
+                if (failed.failure() == ObjectStoreException.StoreFailure.CORRUPT
+                        && !marked.contains(object.key()))
+                    updateMark(() -> CorruptionMarks.add(store, object.key()), lines);
             }
             doneBytes += object.bytes();
         }
@@ -71,15 +81,26 @@ public final class BackupVerifier {
                         "bad_keys",
                         badKeys);
         if (badKeys.isEmpty()) {
-            return BackupReport.of(
+            lines.add(
                     "backup %s is intact: %d objects, %s"
-                            .formatted(backup.name(), objects.size(), totalSize),
-                    result);
+                            .formatted(backup.name(), objects.size(), totalSize));
+            return new BackupReport(lines, result, null);
         }
         return new BackupReport(
                 lines,
                 result,
                 "%d of the %d objects of backup %s are missing or corrupt; recover them from a copy of the store, or use another backup"
                         .formatted(badKeys.size(), objects.size(), backup.name()));
+    }
+
+    /** A verification must also work with read-only credentials. */
+    private static void updateMark(Runnable update, List<String> lines) {
+        try {
+            update.run();
+        } catch (ObjectStoreException failed) {
+            lines.add(
+                    "cannot record the result for later backups; verify again with write access: "
+                            + failed.getMessage());
+        }
     }
 }

@@ -31,6 +31,7 @@ import java.util.zip.CRC32;
  * CLUSTER/backups/NAME
  * CLUSTER/restore-plan
  * CLUSTER/sweep-hold
+ * CLUSTER/corrupt/KEY
  * CLUSTER/directories/DIRECTORY/GENERATION-TOKEN
  * CLUSTER/losses/plan
  * CLUSTER/losses/group-GROUP

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -62,6 +63,29 @@ public final class LostObjects {
             finder.check(first.object(), "the file " + first.file().path() + others)
                     .ifPresent(lost::add);
         }
+        return lost;
+    }
+
+    /**
+     * Like {@link #find}, and adds the objects with {@link CorruptionMarks}. A restore verifies
+     * those itself.
+     */
+    public static List<LostObject> findWithCorrupt(ObjectStore store, StoredManifest manifest) {
+        var lost = new ArrayList<>(find(store, manifest));
+        var corrupt =
+                new TreeSet<>(
+                        CorruptionMarks.among(
+                                store,
+                                manifest.objects().stream().map(ReferencedObject::key).toList()));
+        lost.forEach(each -> corrupt.remove(each.key()));
+        for (String key : corrupt)
+            lost.add(
+                    new LostObject(
+                            key,
+                            "the object "
+                                    + store.locate(key)
+                                    + " is corrupt (if it was replaced, repeat `lynse backup"
+                                    + " verify`)"));
         return lost;
     }
 

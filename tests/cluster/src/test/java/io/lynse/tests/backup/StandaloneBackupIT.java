@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.CorruptionMarks;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.DirectoryObjectStore;
@@ -195,5 +196,54 @@ class StandaloneBackupIT {
                     .until(() -> node.metric("lynse_sweep_deleted_objects_total") > 0);
             client.run("verify", named("first"));
         }
+    }
+
+    @Test
+    void aKnownCorruptObjectEntersNoLaterBackup() throws IOException {
+        Path object;
+        try (Server node = start("1h")) {
+            var client = new BackupClient(node.api());
+            client.createCollection();
+            client.write(0, 100);
+            corruptRows(client, "first");
+            client.write(100, 200);
+            object = corruptRows(client, "after-a-write");
+        }
+        try (Server node = start("1h")) {
+            var client = new BackupClient(node.api());
+            client.run("create", named("after-a-restart"));
+            client.run("verify", named("after-a-restart"));
+
+            flipAllBytes(object);
+            client.run("verify", named("after-a-write"));
+            assertThat(
+                            CorruptionMarks.among(
+                                    new DirectoryObjectStore(store()),
+                                    List.of(store().relativize(object).toString())))
+                    .as("marks of the repaired object")
+                    .isEmpty();
+        }
+    }
+
+    /** Creates an intact backup, and corrupts an object with rows. */
+    private Path corruptRows(BackupClient client, String name) throws IOException {
+        String cluster = client.run("create", named(name)).path("cluster").asString();
+        client.run("verify", named(name));
+        Path object =
+                new BucketReader(new DirectoryObjectStore(store()))
+                        .backup(cluster, name).orElseThrow().manifests().getFirst().files().stream()
+                                .filter(each -> each.file().path().endsWith(".dvd"))
+                                .map(each -> store().resolve(each.key()))
+                                .findFirst()
+                                .orElseThrow();
+        flipAllBytes(object);
+        assertThat(client.error("verify", named(name))).contains("corrupt");
+        return object;
+    }
+
+    private static void flipAllBytes(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        for (int i = 0; i < bytes.length; i++) bytes[i] ^= 1;
+        Files.write(file, bytes);
     }
 }
