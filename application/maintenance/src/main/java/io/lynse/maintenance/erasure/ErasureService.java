@@ -59,12 +59,10 @@ public final class ErasureService {
      */
     public Started start(CollectionName name, boolean dropped, Deadline deadline) {
         CollectionId collection = target.prepare(name).orElse(null);
-        if (backend.catalog().enabledFormatLevel() < FormatLevel.DATA_SAFETY) {
-            throw new LynseException(
-                    new LynseError.Conflict(
-                            "the erasure of rows needs a finalized upgrade; run `lynse cluster"
-                                    + " finalize-upgrade`"));
-        }
+        FormatLevel.requireEnabled(
+                FormatLevel.DATA_SAFETY,
+                backend.catalog().enabledFormatLevel(),
+                "the erasure of rows");
         if (collection == null && !dropped)
             throw new LynseException(new LynseError.NotFound("collection", name.collection()));
         if (collection != null && dropped) {

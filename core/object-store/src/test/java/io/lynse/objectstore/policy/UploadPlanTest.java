@@ -132,4 +132,20 @@ class UploadPlanTest {
         char letter = text.charAt(0);
         return new SnapshotFile(String.valueOf(Character.toLowerCase(letter)), 1, 1, letter);
     }
+
+    @Test
+    void eachErasureRetiresThePacksWithDeadSpaceOnce() {
+        var policy = new PackPolicy(_ -> FileKind.ROWS);
+        var catalog = new SnapshotFile("catalog", 1, 0, 0);
+        var kept = new SnapshotFile("collections/1/a", 100, 0, 0);
+        var merged = new SnapshotFile("collections/1/b", 1, 0, 0);
+        UploadPlan plan = complete(START.next(List.of(kept, merged, catalog), policy, new Lsn(5)));
+
+        plan = complete(plan.next(List.of(kept, catalog), policy, new Lsn(5)));
+        assertThat(plan.files().getFirst().objectBytes()).isEqualTo(101);
+
+        plan = plan.next(List.of(kept, catalog), policy, new Lsn(9));
+        assertThat(plan.files().getFirst().objectBytes()).isEqualTo(100);
+        assertThat(StoredManifest.erasedLsn(plan.files())).isEqualTo(new Lsn(9));
+    }
 }
