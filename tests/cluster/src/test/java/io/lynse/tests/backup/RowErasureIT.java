@@ -91,34 +91,30 @@ class RowErasureIT {
         try (var nodes =
                         new ShardNodes(
                                 directory.resolve("nodes"), Collections.nCopies(3, settings()));
-                Server coordinator =
-                        StreamCoordinators.start(
-                                directory,
-                                "coordinator",
-                                List.of(
-                                        Map.of(
-                                                "name",
-                                                "sg0",
-                                                "primary",
-                                                nodes.addresses().get(0).uri(),
-                                                "replicas",
-                                                List.of(nodes.addresses().get(1).uri())),
-                                        Map.of(
-                                                "name",
-                                                "sg1",
-                                                "primary",
-                                                nodes.addresses().get(2).uri())),
-                                nodes.addresses().get(2),
-                                settings())) {
+                Server coordinator = coordinator("first", nodes);
+                Server second = coordinator("second", nodes)) {
             Api api = coordinator.api();
             StreamCoordinators.awaitStatus(api, "healthy");
             load(api, 200);
             upload(api);
+            call(api, "/snapshot_collection", Map.of("snapshot_path", "old"));
             nodes.stop(1);
             deleteAndErase(api);
             JsonNode status = status(api);
             assertThat(status.path("state").asString()).isEqualTo("erasing");
             assertThat(status.findValuesAsString("node")).contains(nodes.addresses().get(1).uri());
+
+            // The coordinators share a snapshot root, so each of them finds the snapshot.
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(
+                            () ->
+                                    assertThat(status(second.api()).path("snapshots"))
+                                            .hasSize(2)
+                                            .allMatch(
+                                                    path ->
+                                                            path.asString()
+                                                                    .contains("snapshots/old")));
+            FileSystemUtils.deleteRecursively(directory.resolve("snapshots/old"));
 
             nodes.start(1, settings());
             StreamCoordinators.awaitStatus(api, "healthy");
@@ -156,6 +152,22 @@ class RowErasureIT {
                 "0s",
                 "lynse.snapshot-root",
                 directory.resolve("snapshots").toString());
+    }
+
+    private Server coordinator(String id, ShardNodes nodes) {
+        List<String> uris = nodes.uris();
+        List<Map<String, ?>> groups =
+                List.of(
+                        Map.of(
+                                "name",
+                                "sg0",
+                                "primary",
+                                uris.get(0),
+                                "replicas",
+                                List.of(uris.get(1))),
+                        Map.of("name", "sg1", "primary", uris.get(2)));
+        return StreamCoordinators.start(
+                directory, id, groups, nodes.addresses().get(2), settings());
     }
 
     private Server standalone() {
