@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * An immutable snapshot of the cluster metadata. {@link #apply} returns the next one.
@@ -39,6 +41,7 @@ import java.util.TreeSet;
  *     of a feature and the finalization of an upgrade raise it.
  * @param logSettings null until they are recorded. An owner of release 0.2.0 drops them, so no
  *     {@link Decision} may depend on them.
+ * @param drops empty unless the image {@linkplain #recordsDrops records drops}
  */
 public record ClusterImage(
         String clusterId,
@@ -53,7 +56,8 @@ public record ClusterImage(
         Map<LeaseImage.Holder, CoordinatorImage> coordinators,
         @Nullable Topology topology,
         int formatLevel,
-        @Nullable LogSettings logSettings) {
+        @Nullable LogSettings logSettings,
+        DropRecords drops) {
     /**
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
      * and the surviving image.
@@ -99,7 +103,8 @@ public record ClusterImage(
                 coordinators,
                 topology,
                 FormatLevel.VECTORS,
-                null);
+                null,
+                DropRecords.NONE);
     }
 
     /** Creates an image without a topology. */
@@ -231,7 +236,8 @@ public record ClusterImage(
                         ? null
                         : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
                 formatLevel,
-                logSettings);
+                logSettings,
+                drops);
     }
 
     /** Returns this first image of a cluster with another format level. */
@@ -249,7 +255,48 @@ public record ClusterImage(
                 coordinators,
                 topology,
                 level,
-                logSettings);
+                logSettings,
+                drops);
+    }
+
+    /** Returns whether the absence of a generation is no longer taken for its drop. */
+    public boolean recordsDrops() {
+        return formatLevel >= FormatLevel.DATA_SAFETY;
+    }
+
+    /**
+     * Returns whether a generation that is not listed was dropped. Without drop records, the only
+     * evidence is that its id was allocated.
+     */
+    public boolean isDropped(CollectionId unlisted) {
+        return recordsDrops() ? drops.contains(unlisted) : unlisted.value() < nextCollectionId;
+    }
+
+    /** Returns the image with other drop records, at the same version. */
+    public ClusterImage withDrops(DropRecords records) {
+        return new ClusterImage(
+                clusterId,
+                metaEpoch,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                groups,
+                nextCollectionId,
+                lease,
+                coordinators,
+                topology,
+                formatLevel,
+                logSettings,
+                records);
+    }
+
+    /** Returns the ids of all listed generations. */
+    public Set<CollectionId> generationIds() {
+        return collections.values().stream()
+                .flatMap(collection -> collection.generations().stream())
+                .map(Generation::id)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the largest number of shard groups that a new collection can span. */

@@ -102,6 +102,9 @@ public sealed interface Command {
      */
     record RaiseFormatLevel(int level) implements Command {}
 
+    /** Raises the next collection id to at least {@code next}. Requires format level 13. */
+    record SkipCollectionIds(long next) implements Command {}
+
     /**
      * Records the log settings. Release 0.2.0 reads the command as a {@link MarkStale} of no
      * member, which increments the same versions and changes nothing else. That release can

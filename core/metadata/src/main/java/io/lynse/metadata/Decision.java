@@ -83,6 +83,7 @@ public sealed interface Decision {
                     Command.DropDatabase _,
                     Command.DeclareCollection _,
                     Command.DropCollection _,
+                    Command.SkipCollectionIds _,
                     Command.SetIndex _,
                     Command.CreateVectorField _,
                     Command.SetVectorFieldIndex _,
@@ -178,6 +179,10 @@ public sealed interface Decision {
                             image,
                             set.collection(),
                             collection -> VectorFieldDecisions.setIndex(collection, set));
+            case Command.SkipCollectionIds(long next) ->
+                    next <= image.nextCollectionId()
+                            ? noChange()
+                            : accepted(new MetadataRecord.CollectionIdsSkipped(next));
             case Command.RaiseFormatLevel(int level) ->
                     level <= image.formatLevel()
                             ? noChange()

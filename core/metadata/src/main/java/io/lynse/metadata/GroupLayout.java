@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Spreads the groups of a new cluster over its hosts, and a new collection over the groups. */
-final class GroupLayout {
+public final class GroupLayout {
 
     static final long FIRST_SERIAL = 1;
 
@@ -95,7 +95,7 @@ final class GroupLayout {
      * @param shards the number of groups, at most {@link ClusterImage#shardsMax}, or 0 for the
      *     default
      */
-    static List<ShardGroupId> groupsForNewCollection(ClusterImage image, int shards) {
+    public static List<ShardGroupId> groupsForNewCollection(ClusterImage image, int shards) {
         Topology topology = image.topology();
         int count = shards;
         if (count == 0) {

@@ -8,6 +8,7 @@ import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,7 @@ final class ImageUpdate {
             case MetadataRecord.PropertiesChanged(CollectionId id, var edit) ->
                     change(id, old -> old.withProperties(edit.applyTo(old.properties())));
             case MetadataRecord.FormatLevelRaised(int level) -> formatLevel = level;
+            case MetadataRecord.CollectionIdsSkipped(long next) -> nextCollectionId = next;
             case MetadataRecord.DescriptionUpdated(CollectionId id, String text) ->
                     change(id, old -> old.withDescription(text));
             case MetadataRecord.IdsAllocated(CollectionId id, long first, long count) ->
@@ -123,7 +125,18 @@ final class ImageUpdate {
             case MetadataRecord.CoordinatorRetired(LeaseImage.Holder process) ->
                     coordinators.remove(process);
         }
-        return build(base.metaEpoch() + (record.raisesMetaEpoch() ? 1 : 0));
+        ClusterImage next = build(base.metaEpoch() + (record.raisesMetaEpoch() ? 1 : 0));
+        if (!base.recordsDrops() || !canRemoveGenerations(record)) return next;
+        var removed = new HashSet<>(base.generationIds());
+        removed.removeAll(next.generationIds());
+        return next.withDrops(base.drops().with(removed));
+    }
+
+    private static boolean canRemoveGenerations(MetadataRecord record) {
+        return record instanceof MetadataRecord.DatabaseDropped
+                || record instanceof MetadataRecord.CollectionDropped
+                || record instanceof MetadataRecord.CollectionDeclared
+                || record instanceof MetadataRecord.ReshardingChanged;
     }
 
     /** Returns the image with another state of a resharding, at the same version. */
@@ -155,7 +168,8 @@ final class ImageUpdate {
                 coordinators,
                 topology,
                 formatLevel,
-                logSettings);
+                logSettings,
+                base.drops());
     }
 
     private NavigableSet<String> editDatabases() {

@@ -80,6 +80,8 @@ public sealed interface MetadataRecord {
 
     record FormatLevelRaised(int level) implements MetadataRecord {}
 
+    record CollectionIdsSkipped(long next) implements MetadataRecord {}
+
     /** All actions are in one record, so that no image has only some of them. */
     record AliasesChanged(AliasChange change) implements MetadataRecord {}
 
@@ -151,6 +153,7 @@ public sealed interface MetadataRecord {
                     AliasesChanged _,
                     PropertiesChanged _,
                     FormatLevelRaised _,
+                    CollectionIdsSkipped _,
                     LogSettingsSet _,
                     DescriptionUpdated _,
                     IdsAllocated _,

@@ -1,11 +1,14 @@
 package io.lynse.metadata;
 
+import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Builds the first image of a cluster that takes over the data of another cluster. */
@@ -76,7 +79,8 @@ public final class RestoredImage {
                 Map.of(),
                 topology,
                 source.formatLevel(),
-                source.logSettings() == null ? null : source.logSettings().restored());
+                source.logSettings() == null ? null : source.logSettings().restored(),
+                source.drops());
     }
 
     /** Returns the image with a switch that only the checkpoints show. */
@@ -86,6 +90,27 @@ public final class RestoredImage {
                 .withResharding(
                         collection.origin(),
                         collection.requireResharding().in(Resharding.Phase.SWITCHED, version));
+    }
+
+    /** Undoes a drop. The collection replaces any collection or alias that has taken its name. */
+    public static ClusterImage withCollection(ClusterImage image, CollectionImage dropped) {
+        CollectionName name = dropped.name();
+        ClusterImage next = image.apply(new MetadataRecord.DatabaseCreated(name.database()));
+        for (CollectionImage other : image.collections().values()) {
+            if (other.name().visible().equals(name))
+                next = next.apply(new MetadataRecord.CollectionDropped(other.id()));
+        }
+        CollectionImage aliased = image.collectionByAlias(name).orElse(null);
+        if (aliased != null) {
+            var aliases = new ArrayList<>(aliased.aliases());
+            aliases.remove(name.collection());
+            next = next.apply(new MetadataRecord.CollectionDeclared(aliased.withAliases(aliases)));
+        }
+        next =
+                next.apply(
+                        new MetadataRecord.CollectionDeclared(
+                                dropped.withResharding(null).withAliases(List.of())));
+        return next.withDrops(next.drops().without(Set.of(dropped.id())));
     }
 
     /** Skips ids that clients may have received for rows that the restore does not contain. */

@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.backend.status.StreamCensus;
 import io.lynse.backend.status.StreamDistribution;
 import io.lynse.backend.status.Upgrade;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.reshard.IncompleteShardMonitor;
@@ -33,6 +34,7 @@ final class ClusterSummaryController {
     private final Upgrade upgrade;
     private final ReshardingOverview reshardings;
     private final IncompleteShardMonitor incompleteShards;
+    private final UnknownShardMonitor unknownShards;
     private final @Nullable HostStatusJson hosts;
 
     /**
@@ -49,6 +51,7 @@ final class ClusterSummaryController {
             Upgrade upgrade,
             ReshardingOverview reshardings,
             IncompleteShardMonitor incompleteShards,
+            UnknownShardMonitor unknownShards,
             @Nullable HostStatusJson hosts) {
         this.authority = authority;
         this.health = health;
@@ -58,6 +61,7 @@ final class ClusterSummaryController {
         this.upgrade = upgrade;
         this.reshardings = reshardings;
         this.incompleteShards = incompleteShards;
+        this.unknownShards = unknownShards;
         this.hosts = hosts;
     }
 
@@ -77,7 +81,8 @@ final class ClusterSummaryController {
         data.put("retention", logSettings.status().toJson());
         upgrade.status().ifPresent(status -> status.addTo(data));
         reshardings.addTo(data, image);
-        if (incompleteShards.hasIncompleteShards()) data.replace("status", "healthy", "degraded");
+        if (incompleteShards.hasIncompleteShards() || unknownShards.hasUnknownShards())
+            data.replace("status", "healthy", "degraded");
         return Map.of("data", data);
     }
 }

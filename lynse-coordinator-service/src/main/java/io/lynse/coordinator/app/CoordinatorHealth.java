@@ -5,15 +5,19 @@ import io.lynse.backend.health.CredentialProblems;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.StorageProblems;
 import io.lynse.backend.health.TaskProblems;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.diagnosis.ClusterObserver;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.reshard.IncompleteShardMonitor;
 import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
+import io.lynse.coordinator.routing.FailureReports;
+import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.files.FileDescriptors;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
@@ -59,6 +63,7 @@ class CoordinatorHealth {
             AlertLoop alerts,
             ReshardingOverview reshardings,
             IncompleteShardMonitor incompleteShards,
+            UnknownShardMonitor unknownShards,
             ListenerFailures listeners,
             ObjectProvider<HostMonitor> hosts) {
         HostMonitor monitor = hosts.getIfAvailable();
@@ -76,6 +81,7 @@ class CoordinatorHealth {
                                     monitor == null ? status.peerVersions() : Map.of());
                     report = reshardings.addProblems(report, authority.image());
                     report = incompleteShards.addProblems(report);
+                    report = unknownShards.addProblems(report);
                     report = TaskProblems.addTo(report, logSettings.taskFailures());
                     var credentials = new HashMap<>(observer.memberCredentials());
                     credentials.putAll(logSettings.credentials());
@@ -85,5 +91,20 @@ class CoordinatorHealth {
                     return listeners.addProblems(
                             alerts.addProblems(logSettings.status().addProblems(report)));
                 });
+    }
+
+    @Bean(initMethod = "start")
+    UnknownShardMonitor unknownShardMonitor(
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            ClusterHealth health,
+            GroupCalls groups,
+            FailureReports failureReports) {
+        return new UnknownShardMonitor(authority, commands, health, groups, failureReports);
+    }
+
+    @Bean
+    UnknownShardController unknownShardController(UnknownShardMonitor shards) {
+        return new UnknownShardController(shards);
     }
 }

@@ -16,6 +16,7 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
 import io.lynse.coordinator.collection.SwitchGate;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterBackend;
 import io.lynse.coordinator.database.ClusterErasures;
@@ -289,6 +290,7 @@ public class CoordinatorNode {
             GroupCalls groups,
             PendingAlarms alarms,
             ClusterHealth health,
+            UnknownShardMonitor unknownShards,
             FormatGate gate,
             ImageUploader images,
             SwitchGate switches,
@@ -307,6 +309,7 @@ public class CoordinatorNode {
                         alarms,
                         gate,
                         health::outdatedMetadataReason,
+                        unknownShards,
                         CoordinatorNode::randomId,
                         images.hasStore() ? images::storeNow : null),
                 new WriteService(authority, groups, clock, CoordinatorNode::randomId),

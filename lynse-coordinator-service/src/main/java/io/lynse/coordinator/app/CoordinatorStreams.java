@@ -6,6 +6,7 @@ import io.lynse.backend.status.StreamSizes;
 import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -137,6 +138,7 @@ class CoordinatorStreams {
             ReshardingOverview reshardings,
             Upgrade upgrade,
             IncompleteShardMonitor incompleteShards,
+            UnknownShardMonitor unknownShards,
             ObjectProvider<HostStatusJson> hosts) {
         var census =
                 new StreamCensus(
@@ -153,6 +155,7 @@ class CoordinatorStreams {
                 upgrade,
                 reshardings,
                 incompleteShards,
+                unknownShards,
                 hosts.getIfAvailable());
     }
 }

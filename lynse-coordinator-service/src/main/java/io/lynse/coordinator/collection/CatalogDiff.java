@@ -8,6 +8,7 @@ import io.lynse.metadata.Generation;
 import io.lynse.metadata.Resharding;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
@@ -26,16 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Computes the changes that make a primary's catalog match the cluster metadata.
  *
- * <p>A node can join the cluster only while it is empty. A collection that is on the primary but
- * not in the metadata has therefore been dropped, unless the metadata never allocated its id, or
- * allocated it to other groups only. In that case the metadata is older than the group, for example
- * because the owners were restored from a backup. Nothing may be changed then, because a drop would
- * delete acknowledged rows.
+ * <p>An {@linkplain UnknownShards unknown shard} is kept. If the metadata has no drop records, such
+ * a shard also shows that absence does not imply a drop, so the group receives no repairs.
  *
  * <p>An {@linkplain IncompleteShards incomplete shard} is neither created nor opened, and the group
  * keeps its old shards of that collection.
@@ -68,24 +67,77 @@ final class CatalogDiff {
      *     never mistaken for a dropped one
      */
     static Comparison between(ClusterImage image, ShardGroupId group, GroupCatalog actual) {
-        Set<CollectionId> elsewhere =
-                image.collections().values().stream()
-                        .flatMap(collection -> collection.generations().stream())
-                        .filter(generation -> !generation.table().groups().contains(group))
-                        .map(Generation::id)
-                        .collect(Collectors.toSet());
-        List<CollectionId> unknown =
-                actual.collections().stream()
-                        .map(CollectionInfo::id)
+        List<CollectionInfo> unknown = UnknownShards.in(image, group, actual);
+        List<CatalogRepair> closures = closures(image, group, actual, unknown);
+        if (!closures.isEmpty()) return new Comparison.Differs(closures);
+        if (!unknown.isEmpty() && !image.recordsDrops())
+            return new Comparison.MetadataIsOlder(
+                    unknown.stream().map(CollectionInfo::id).toList());
+        return new Comparison.Differs(
+                repairs(image, group, actual).stream()
                         .filter(
-                                id ->
-                                        id.value() >= image.nextCollectionId()
-                                                || elsewhere.contains(id))
-                        .sorted(Comparator.comparingLong(CollectionId::value))
-                        .toList();
-        return unknown.isEmpty()
-                ? new Comparison.Differs(repairs(image, group, actual))
-                : new Comparison.MetadataIsOlder(unknown);
+                                repair ->
+                                        unknown.stream()
+                                                .noneMatch(
+                                                        shard -> conflicts(image, repair, shard)))
+                        .toList());
+    }
+
+    /**
+     * Closes the unknown shards that requests can reach, because another collection has their id.
+     */
+    private static List<CatalogRepair> closures(
+            ClusterImage image,
+            ShardGroupId group,
+            GroupCatalog actual,
+            List<CollectionInfo> unknown) {
+        if (image.formatLevel() < FormatLevel.RESHARDING) return List.of();
+        var closures = new ArrayList<CatalogRepair>();
+        for (CollectionInfo shard : unknown) {
+            CollectionAccess access = actual.accessOf(shard.id());
+            boolean routed =
+                    image.collection(shard.id())
+                            .filter(other -> other.table().groups().contains(group))
+                            .isPresent();
+            if (routed && access.acceptsReads())
+                closures.add(
+                        new CatalogRepair.SetAccess(
+                                shard.id(),
+                                new CollectionAccess(Mode.RETIRED, Math.max(1, access.version()))));
+        }
+        return closures;
+    }
+
+    /**
+     * Returns whether a repair changes an unknown shard, or opens another shard with its name. The
+     * unknown shard may have replaced the other one in a switch that the metadata has lost.
+     */
+    private static boolean conflicts(
+            ClusterImage image, CatalogRepair repair, CollectionInfo unknown) {
+        Predicate<CollectionId> sharesIdOrName =
+                id ->
+                        id.equals(unknown.id())
+                                || image.collection(id)
+                                        .filter(
+                                                listed ->
+                                                        listed.name()
+                                                                .visible()
+                                                                .equals(unknown.name()))
+                                        .isPresent();
+        return switch (repair) {
+            case CatalogRepair.CreateDatabase _ -> false;
+            case CatalogRepair.DropDatabase(String database, _) ->
+                    database.equals(unknown.name().database());
+            case CatalogRepair.Drop(var id) -> id.equals(unknown.id());
+            case CatalogRepair.SetAccess(var id, var access) ->
+                    access.acceptsReads() ? sharesIdOrName.test(id) : id.equals(unknown.id());
+            case CatalogRepair.Create(var collection) -> sharesIdOrName.test(collection.id());
+            case CatalogRepair.SetIndex(var collection) -> collection.id().equals(unknown.id());
+            case CatalogRepair.SetDescription(var collection, _) ->
+                    collection.id().equals(unknown.id());
+            case CatalogRepair.DefineVectorField(var id, _) -> sharesIdOrName.test(id);
+            case CatalogRepair.RemoveVectors(var id, _) -> sharesIdOrName.test(id);
+        };
     }
 
     private static List<CatalogRepair> repairs(

@@ -82,6 +82,8 @@ public final class CollectionService {
     private final CollectionLoads loads;
     private final FormatGate gate;
     private final Function<ClusterImage, Optional<String>> outdatedReason;
+    private final UnknownShardMonitor unknownShards;
+    private final FailureReports failureReports;
     private final Supplier<byte[]> writeIds;
 
     /**
@@ -100,9 +102,12 @@ public final class CollectionService {
             FailureReports failureReports,
             FormatGate gate,
             Function<ClusterImage, Optional<String>> outdatedReason,
+            UnknownShardMonitor unknownShards,
             Supplier<byte[]> writeIds,
             @Nullable Consumer<Deadline> storeImage) {
         this.outdatedReason = outdatedReason;
+        this.unknownShards = unknownShards;
+        this.failureReports = failureReports;
         this.authority = authority;
         this.commands = commands;
         this.catalog = catalog;
@@ -143,8 +148,33 @@ public final class CollectionService {
         long idLimit = authority.image().nextCollectionId();
         LeaderCommands.Result dropped = propose(new Command.DropDatabase(database), deadline);
         if (dropped.records().isEmpty()) return false;
-        drop(allGroups(), OutgoingEntry.dropDatabase(database, idLimit), dropped.lease(), deadline);
+        Deadline within = deadline.atMost(DROP_TIMEOUT);
+        var _ =
+                groups.inParallel(
+                        allGroups(),
+                        group -> dropDatabaseOn(group, database, idLimit, dropped.lease(), within));
         return true;
+    }
+
+    /** Spares the unknown shards. Returns false if the reconciliation must complete the drop. */
+    private boolean dropDatabaseOn(
+            ShardGroupId group,
+            String database,
+            long idLimit,
+            LeaseEpoch lease,
+            Deadline deadline) {
+        try {
+            long limit =
+                    UnknownShards.dropLimit(
+                            unknownShards.check(group, deadline), database, idLimit);
+            applyToGroups(
+                    List.of(group), OutgoingEntry.dropDatabase(database, limit), lease, deadline);
+            if (limit == idLimit) return true;
+        } catch (LynseException unavailable) {
+            logDelayedDrop(OutgoingEntry.dropDatabase(database, idLimit), unavailable);
+        }
+        failureReports.reportCatalog(group);
+        return false;
     }
 
     /** Opens or creates a collection. An existing collection keeps its stored settings. */
@@ -155,6 +185,7 @@ public final class CollectionService {
         requireShards(spec, deadline);
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
+        unknownShards.requireCreatable(name, spec.shards(), deadline);
         boolean dropped = drop(name, deadline);
         try {
             return open(name, spec, deadline);
@@ -171,6 +202,7 @@ public final class CollectionService {
         requireShards(spec, deadline);
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
+        unknownShards.requireCreatable(name, spec.shards(), deadline);
         loads.abandonAllOf(name, deadline);
         LeaseEpoch lease;
         try {
@@ -215,6 +247,7 @@ public final class CollectionService {
                 deadline.atMost(PROPOSAL_TIMEOUT));
         loads.abandonAllOf(name, deadline);
         CollectionDefinition sized = WidthPolicy.withInitialShards(definition, authority.image());
+        unknownShards.requireCreatable(name, sized.spec().shards(), deadline);
         LeaderCommands.Result result = propose(new Command.DefineCollection(name, sized), deadline);
         CollectionImage declared =
                 ((MetadataRecord.CollectionDeclared) result.records().getFirst()).collection();
@@ -326,13 +359,17 @@ public final class CollectionService {
         try {
             applyToGroups(targets, entry, lease, deadline.atMost(DROP_TIMEOUT));
         } catch (LynseException unavailable) {
-            log.atWarn()
-                    .addKeyValue("entry", entry.name())
-                    .addKeyValue("reason", unavailable.error().message())
-                    .log(
-                            "drop not applied on a shard group; it will be applied when the group"
-                                    + " is available");
+            logDelayedDrop(entry, unavailable);
         }
+    }
+
+    private static void logDelayedDrop(OutgoingEntry entry, LynseException cause) {
+        log.atWarn()
+                .addKeyValue("entry", entry.name())
+                .addKeyValue("reason", cause.error().message())
+                .log(
+                        "drop not applied on a shard group; it will be applied when the group is"
+                                + " available");
     }
 
     /** Changes aliases. Only the metadata stores them, so no shard group receives an entry. */

@@ -8,15 +8,24 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
 /** Proposes commands that only the leader may issue. Each is fenced by the lease epoch. */
 public final class LeaderCommands {
+    /** Ids stay exact in a JSON client's doubles for millions of skips. */
+    private static final long ID_SKIP_MAX = 1L << 32;
+
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final MetadataAuthority authority;
     private final Leadership leadership;
+
+    /** The first lease needs no skip, because no history precedes it. */
+    private volatile long lastLeaseWithSkip = 1;
 
     public LeaderCommands(MetadataAuthority authority, Leadership leadership) {
         this.authority = authority;
@@ -48,6 +57,7 @@ public final class LeaderCommands {
                         .heldLease()
                         .orElseThrow(() -> new LynseException(leadership.noLeaderError()));
         try {
+            if (createsGeneration(command)) skipIdsOnce(lease, deadline);
             MetadataAuthority.Accepted accepted =
                     authority.propose(new Command.UnderLease(lease, command), deadline);
             return new Result(lease, accepted.records(), accepted.image());
@@ -87,5 +97,26 @@ public final class LeaderCommands {
             rejection.addSuppressed(unavailable);
             throw rejection;
         }
+    }
+
+    private static boolean createsGeneration(Command command) {
+        return command instanceof Command.DeclareCollection
+                || command instanceof Command.DefineCollection
+                || command instanceof Command.StartResharding;
+    }
+
+    /**
+     * Moves the collection ids of this lease to a random range. Rolled-back metadata continues
+     * under a new lease, so it does not repeat the ids of the lost history. The id is thus the
+     * token of a generation, which every request carries and every shard checks.
+     */
+    private void skipIdsOnce(LeaseEpoch lease, Deadline deadline) {
+        ClusterImage image = authority.image();
+        if (lease.value() == lastLeaseWithSkip || image.formatLevel() < FormatLevel.DATA_SAFETY)
+            return;
+        long next = image.nextCollectionId() + RANDOM.nextLong(ID_SKIP_MAX);
+        authority.propose(
+                new Command.UnderLease(lease, new Command.SkipCollectionIds(next)), deadline);
+        lastLeaseWithSkip = lease.value();
     }
 }

@@ -4,6 +4,7 @@ import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
+import io.lynse.metadata.DropRecords;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
@@ -67,11 +68,14 @@ public final class StateDocument {
      *
      * <p>Each routing table lists its groups in {@code bucket_groups}. Unless the buckets are
      * assigned round-robin, {@code bucket_numbers} holds each bucket's index into that list as two
-     * big-endian bytes, all encoded in base64.
+     * big-endian bytes, all encoded in base64. Only this form has the drop records.
      */
     static Map<String, @Nullable Object> compact(ClusterImage image) {
         Map<String, @Nullable Object> document = of(image, false);
         if (image.formatLevel() > FormatLevel.VECTORS) document.put("version", VERSION_WITH_LEVEL);
+        if (image.recordsDrops())
+            document.put(
+                    "dropped_ids", image.drops().ids().stream().map(CollectionId::value).toList());
         var collections = new TreeMap<String, Object>();
         image.collections()
                 .forEach(
@@ -259,7 +263,11 @@ public final class StateDocument {
                 Map.of(),
                 topology.isAbsent() ? null : TopologyDocument.topology(topology),
                 document.get("format_level").integer(0),
-                LogSettingsDocument.settings(document.get("log_settings")));
+                LogSettingsDocument.settings(document.get("log_settings")),
+                new DropRecords(
+                        document.get("dropped_ids").elements().stream()
+                                .map(id -> new CollectionId(id.integer(0L)))
+                                .toList()));
     }
 
     private static ShardGroupImage group(ConfigValue entry) {

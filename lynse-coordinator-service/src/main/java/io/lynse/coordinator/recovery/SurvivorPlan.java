@@ -176,7 +176,10 @@ record SurvivorPlan(
                         "Group "
                                 + group.id()
                                 + " stores a collection that is newer than the surviving metadata."
-                                + " The recovery drops that collection. If it is the result of a"
+                                + (base.recordsDrops()
+                                        ? " Its shards are kept, but not served."
+                                        : " The recovery drops that collection.")
+                                + " If it is the result of a"
                                 + " resharding, the collection loses the writes since the switch,"
                                 + " or all its rows if the old shards were dropped. Start a node"
                                 + " with newer metadata, or copy the data directories first.");

@@ -5,6 +5,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
 import io.lynse.metadata.LoadRules;
+import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.metadata.RestoredImage;
@@ -17,7 +18,9 @@ import io.lynse.model.reshard.CollectionAccess.Mode;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -183,6 +186,33 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                 || image.collections().values().stream()
                         .flatMap(collection -> collection.generations().stream())
                         .anyMatch(generation -> catalog.hasDropped(generation.id()));
+    }
+
+    /**
+     * Skips the ids that only the checkpoints have used, and records the drop of each such
+     * generation that has only copies. The other ones become unknown shards.
+     *
+     * @param firstNewId the next collection id of the stored image
+     */
+    static ClusterImage withNewerIds(
+            ClusterImage image, long firstNewId, Collection<CheckpointCatalog> checkpoints) {
+        if (!image.recordsDrops()) return image;
+        long next = image.nextCollectionId();
+        var newer = new HashSet<CollectionId>();
+        for (CheckpointCatalog catalog : checkpoints) {
+            next = Math.max(next, catalog.nextCollectionId());
+            catalog.shards().keySet().stream()
+                    .filter(id -> id.value() >= firstNewId)
+                    .forEach(newer::add);
+        }
+        newer.removeIf(
+                id ->
+                        checkpoints.stream()
+                                .anyMatch(
+                                        catalog ->
+                                                IncompleteShards.isFilled(catalog.accessOf(id))));
+        return image.apply(new MetadataRecord.CollectionIdsSkipped(next))
+                .withDrops(image.drops().with(newer));
     }
 
     /** Names every collection that has a shard in the group. */

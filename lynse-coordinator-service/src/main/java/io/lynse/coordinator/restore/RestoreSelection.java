@@ -20,10 +20,12 @@ import io.lynse.objectstore.store.ObjectStore;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,8 +33,10 @@ import java.util.stream.Stream;
  * The checkpoints and the image that a new cluster restores.
  *
  * @param losses describes what the restore leaves out
+ * @param dropped describes the collections that were dropped after a checkpoint or the image
  */
-public record RestoreSelection(StoredBackup state, ClusterImage image, List<String> losses) {
+public record RestoreSelection(
+        StoredBackup state, ClusterImage image, List<String> losses, List<String> dropped) {
     /**
      * Reads the catalogs of a state's checkpoints, and applies {@link RestoreDecision}. Blocks.
      *
@@ -73,15 +77,37 @@ public record RestoreSelection(StoredBackup state, ClusterImage image, List<Stri
             manifests.add(manifest);
             catalogs.put(group, catalog);
         }
-        RestoreDecision decision = RestoreDecision.of(image, catalogs);
+        LateDrops late = LateDrops.of(image, catalogs, earlierDefinitions(store, stored));
+        RestoreDecision decision = RestoreDecision.of(late.image(), catalogs);
         losses.addAll(decision.losses());
         for (ShardGroupId group : older)
             losses.addAll(RestoreDecision.ofGroup(decision.image(), group, Cause.OLDER_CHECKPOINT));
         return new RestoreSelection(
                 new StoredBackup(
                         selected.cluster(), selected.name(), selected.created(), stored, manifests),
-                decision.image(),
-                Stream.concat(skipped.stream(), losses.stream().map(Loss::describe)).toList());
+                RestoreDecision.withNewerIds(
+                        decision.image(), image.nextCollectionId(), catalogs.values()),
+                Stream.concat(skipped.stream(), losses.stream().map(Loss::describe)).toList(),
+                Stream.concat(
+                                late.notices().stream(),
+                                LateDrops.afterImage(decision.image(), catalogs).stream())
+                        .toList());
+    }
+
+    /**
+     * Returns a lookup that reads the earlier images on demand, newest first, and each only once.
+     */
+    private static Function<CollectionId, Optional<CollectionImage>> earlierDefinitions(
+            ObjectStore store, StoredImage stored) {
+        Iterator<StoredImage> images = new BucketReader(store).imagesBefore(stored).iterator();
+        var found = new HashMap<CollectionId, CollectionImage>();
+        return id -> {
+            while (!found.containsKey(id) && images.hasNext()) {
+                for (CollectionImage each : decode(store, images.next()).collections().values())
+                    found.putIfAbsent(each.id(), each);
+            }
+            return Optional.ofNullable(found.get(id));
+        };
     }
 
     private static Optional<StoredManifest> newestUsable(

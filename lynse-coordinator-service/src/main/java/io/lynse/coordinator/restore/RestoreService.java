@@ -76,6 +76,7 @@ public final class RestoreService implements AutoCloseable {
     private final Set<ShardGroupId> adopted = new HashSet<>();
     private final Map<ShardGroupId, Deadline> adoptionDeadlines = new HashMap<>();
     private volatile List<String> missing = List.of();
+    private volatile List<String> dropped = List.of();
     private boolean planKnown;
     private Deadline nextAttempt = Deadline.after(Duration.ZERO);
 
@@ -287,6 +288,7 @@ public final class RestoreService implements AutoCloseable {
         try {
             plan = new BucketReader(store).restorePlan(image.clusterId()).orElse(null);
             missing = LossReports.read(store, image.clusterId());
+            if (plan != null) dropped = LossReports.readLateDrops(store, image.clusterId());
             planKnown = plan != null || !restoringCluster;
             planProblem =
                     planKnown
@@ -409,7 +411,8 @@ public final class RestoreService implements AutoCloseable {
                         known == null ? "" : known.source().cluster() + "/" + known.source().name(),
                         progress().orElse(""),
                         groups,
-                        missing));
+                        missing,
+                        dropped));
     }
 
     private static LynseException conflict(String reason) {

@@ -141,6 +141,7 @@ public final class StoredFormation implements FirstImageSource {
         if (new BucketReader(objects).restorePlan(plan.cluster()).isEmpty())
             objects.put(plan.key(), plan.encode());
         LossReports.record(objects, BucketLayout.planLosses(plan.cluster()), selection.losses());
+        LossReports.recordLateDrops(objects, plan.cluster(), selection.dropped());
         warnOfOtherFactor(source.topology(), image.topology());
         source.groups().keySet().forEach(group -> warnIfEmpty(group, state));
         return image;

@@ -25,6 +25,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,44 @@ class CatalogDiffTest {
 
         assertThat(CatalogDiff.between(IMAGE, new ShardGroupId("sg1"), actual))
                 .isEqualTo(new Comparison.MetadataIsOlder(List.of(new CollectionId(2))));
+    }
+
+    @Test
+    void aShardWithAnotherNameIsClosedAndStopsAllDropsBeforeTheFinalization() {
+        var reused = new CollectionId(2);
+        GroupCatalog actual =
+                catalog(
+                        List.of("db", "later"),
+                        info(2, "foreign", null, null),
+                        info(7, "old", null, null));
+        assertThat(CatalogDiff.between(IMAGE, SG0, actual))
+                .isEqualTo(new Comparison.MetadataIsOlder(List.of(reused)));
+        assertThat(CatalogDiff.between(IMAGE.withFormatLevel(FormatLevel.PACKS), SG0, actual))
+                .isEqualTo(
+                        new Comparison.Differs(
+                                List.of(
+                                        new CatalogRepair.SetAccess(
+                                                reused,
+                                                new CollectionAccess(
+                                                        CollectionAccess.Mode.RETIRED, 1)))));
+    }
+
+    @Test
+    void onlyARecordedDropDeletesAShardAfterTheFinalization() {
+        ClusterImage image =
+                apply(
+                        IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY),
+                        new Command.DropDatabase("db"));
+        GroupCatalog actual = catalog(List.of("db"), more(), info(7, "unknown", null, null));
+        assertThat(CatalogDiff.between(image, SG0, actual))
+                .isEqualTo(new Comparison.Differs(List.of(new CatalogRepair.Drop(more().id()))));
+    }
+
+    @Test
+    void anUnknownShardBlocksOnlyTheCollectionWithItsName() {
+        GroupCatalog actual = catalog(List.of("db"), info(12, "docs", null, null));
+        assertThat(CatalogDiff.between(IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY), SG0, actual))
+                .isEqualTo(new Comparison.Differs(List.of(create(MORE))));
     }
 
     private static GroupCatalog catalog(List<String> databases, CollectionInfo... collections) {

@@ -7,6 +7,7 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
 import io.lynse.coordinator.collection.SwitchGate;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.failover.MonitorContext;
 import io.lynse.coordinator.failover.MonitorScheduler;
@@ -150,6 +151,12 @@ final class FakeCluster implements AutoCloseable {
                         alarms,
                         gate,
                         health::outdatedMetadataReason,
+                        new UnknownShardMonitor(
+                                metadata,
+                                new LeaderCommands(metadata, leadership),
+                                health,
+                                groupCalls,
+                                alarms),
                         FakeCluster::writeId,
                         /* storeImage= */ null),
                 new WriteService(metadata, groupCalls, clock, FakeCluster::writeId),

@@ -104,6 +104,25 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
                 .isEqualTo(DOCS);
     }
 
+    /** The group may have a shard with the next id, if the metadata was rolled back. */
+    @Test
+    void beforeTheFinalizationANewCoordinatorDeclaresNothingOnAGroupThatItHasNotSeen() {
+        var other = new CollectionName("db", "other");
+        cluster.a.close();
+        cluster.b.close();
+        var restarted = cluster.backend(cluster.authority, cluster.groups).catalog();
+
+        assertThatError(
+                        () ->
+                                restarted.openCollection(
+                                        other,
+                                        UNSET_DIMENSION,
+                                        false,
+                                        FakeCluster.expiringDeadline()))
+                .isNotInstanceOf(LynseError.OutcomeUnknown.class);
+        assertThat(restarted.collectionExists(other)).isFalse();
+    }
+
     /** The other group has already removed its tombstoned rows permanently. */
     @Test
     void partialCompactionIsReportedAsOutcomeUnknown() {

@@ -19,6 +19,7 @@ import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.AliasAction;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionId;
@@ -109,6 +110,17 @@ class StateDocumentTest {
         assertThat(compact(image).get("version").asInt()).isEqualTo(2);
         assertThat(StateDocument.of(image, false)).containsEntry("version", 1);
         assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
+    }
+
+    @Test
+    void dropRecordsRoundTrip() {
+        var id = IMAGE.collections().firstEntry().getValue().id();
+        var drop = new MetadataRecord.CollectionDropped(id);
+        ClusterImage image = IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY).apply(drop);
+        assertThat(IMAGE.apply(drop).drops().ids()).isEmpty();
+        assertThat(image.drops().ids()).containsExactly(id);
+        assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
+        assertThat(ImageWire.fromBytes(ImageWire.toBytes(image))).isEqualTo(image);
     }
 
     @Test

@@ -282,7 +282,8 @@ public final class StandaloneRestore implements AutoCloseable {
                                                         BucketLayout.STANDALONE_GROUP.value(),
                                                         !running,
                                                         state.completeUntil().orElse(null))),
-                                        missing));
+                                        missing,
+                                        List.of()));
     }
 
     /**

@@ -163,6 +163,21 @@ final class ClusterCommand implements Runnable {
     }
 
     @Command(
+            name = "discard-shard",
+            description = "Deletes a shard that lynse status reports as shard_unknown.")
+    int discardShard(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "ID", description = "the shard's collection id") long id,
+            @Option(
+                            names = "--accept-data-loss",
+                            description = "delete the rows; without it, only name their collection")
+                    boolean lossAccepted) {
+        return post(
+                "discard-shard",
+                Map.of("group", group, "collection_id", id, "accept_data_loss", lossAccepted));
+    }
+
+    @Command(
             name = "resume-uploads",
             description =
                     "Replaces a shard group's restore point with the primary's data, even if the"

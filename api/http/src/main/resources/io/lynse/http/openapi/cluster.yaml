@@ -232,6 +232,11 @@ Cluster:
       summary: Promote a member that may lack acknowledged writes
       body: {group: GroupName, to: NodeUri, accept_data_loss: *off}
       params: {group: string, primary: string, primary_epoch: integer, unconfirmed: [string]}
+    POST /cluster/discard-shard:
+      summary: Delete a shard that is unknown to the metadata
+      description: Without accept_data_loss, the status is 409, and the error names the shard's collection.
+      body: {group: GroupName, collection_id: {type: integer, minimum: 1, example: 1}, accept_data_loss: *off}
+      params: {database_name: string, collection_name: string, group: string}
     POST /cluster/restore-group: {summary: Restore a shard group from the object store, body: {group: GroupName, accept_data_loss: *off}, params: GroupRestore}
     POST /cluster/restore-status: {summary: Read the progress of a restore, body: {group: GroupName}, params: GroupRestore}
     POST /cluster/set-min-active-members:

@@ -37,6 +37,7 @@ public enum HealthCode {
     RESHARDING_FAILING,
     /** A shard group has returned to a state from before the switch of a collection. */
     SHARD_INCOMPLETE,
+    SHARD_UNKNOWN,
     /** The processes of the cluster run different versions. */
     MIXED_VERSIONS,
     /** An alert rule cannot be evaluated completely. */

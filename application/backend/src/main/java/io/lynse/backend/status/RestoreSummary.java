@@ -13,9 +13,14 @@ import java.util.TreeMap;
  * @param source the restored state as {@code CLUSTER/NAME}, or empty if only groups were restored
  * @param progress describes the running restore; empty if it is complete
  * @param missing describes the data that was left out, because the store had lost it
+ * @param dropped describes the collections that were dropped after a restored checkpoint or image
  */
 public record RestoreSummary(
-        String source, String progress, List<RestoredGroup> groups, List<String> missing) {
+        String source,
+        String progress,
+        List<RestoredGroup> groups,
+        List<String> missing,
+        List<String> dropped) {
     /**
      * One shard group.
      *
@@ -27,6 +32,7 @@ public record RestoreSummary(
     public RestoreSummary {
         groups = List.copyOf(groups);
         missing = List.copyOf(missing);
+        dropped = List.copyOf(dropped);
     }
 
     public void addTo(Map<String, Object> status) {
@@ -43,6 +49,8 @@ public record RestoreSummary(
                                 progress,
                                 "missing",
                                 missing,
+                                "dropped",
+                                dropped,
                                 "groups",
                                 groups.stream().map(RestoreSummary::toJson).toList())));
     }

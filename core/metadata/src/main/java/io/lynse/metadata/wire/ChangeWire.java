@@ -64,6 +64,8 @@ public final class ChangeWire {
                 var changed = out.getReshardingChangedBuilder().setOrigin(origin.value());
                 if (resharding != null) changed.setResharding(ReshardingWire.message(resharding));
             }
+            case MetadataRecord.CollectionIdsSkipped(long next) ->
+                    out.setCollectionIdsSkipped(next);
             case MetadataRecord.FormatLevelRaised(int level) -> out.setFormatLevelRaised(level);
             case MetadataRecord.DescriptionUpdated(var id, var text) ->
                     out.getDescriptionUpdatedBuilder()
@@ -179,6 +181,8 @@ public final class ChangeWire {
                                 ? ReshardingWire.resharding(changed.getResharding())
                                 : null);
             }
+            case COLLECTION_IDS_SKIPPED ->
+                    new MetadataRecord.CollectionIdsSkipped(message.getCollectionIdsSkipped());
             case FORMAT_LEVEL_RAISED ->
                     new MetadataRecord.FormatLevelRaised(message.getFormatLevelRaised());
             case DESCRIPTION_UPDATED ->

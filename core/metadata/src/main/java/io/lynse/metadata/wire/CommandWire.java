@@ -87,6 +87,7 @@ public final class CommandWire {
                             .setNext(ReshardingWire.phase(next));
             case Command.FinishResharding(var origin, long version) ->
                     out.getFinishReshardingBuilder().setOrigin(origin.value()).setVersion(version);
+            case Command.SkipCollectionIds(long next) -> out.setSkipCollectionIds(next);
             case Command.RaiseFormatLevel(int level) -> out.setRaiseFormatLevel(level);
             case Command.UpdateDescription(var id, var text) ->
                     out.getUpdateDescriptionBuilder()
@@ -242,6 +243,8 @@ public final class CommandWire {
                     new Command.FinishResharding(
                             new CollectionId(message.getFinishResharding().getOrigin()),
                             message.getFinishResharding().getVersion());
+            case SKIP_COLLECTION_IDS ->
+                    new Command.SkipCollectionIds(message.getSkipCollectionIds());
             case RAISE_FORMAT_LEVEL -> new Command.RaiseFormatLevel(message.getRaiseFormatLevel());
             case UPDATE_DESCRIPTION ->
                     new Command.UpdateDescription(

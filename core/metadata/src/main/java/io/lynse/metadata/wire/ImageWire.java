@@ -7,6 +7,7 @@ import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.CoordinatorImage;
+import io.lynse.metadata.DropRecords;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
@@ -91,6 +92,7 @@ public final class ImageWire {
         image.coordinators()
                 .values()
                 .forEach(coordinator -> out.addCoordinators(coordinator(coordinator)));
+        image.drops().ids().forEach(id -> out.addDroppedIds(id.value()));
         if (image.topology() != null) out.setTopology(HostWire.topology(image.topology()));
         if (image.logSettings() != null)
             out.setLogSettings(LogSettingsWire.message(image.logSettings()));
@@ -154,7 +156,9 @@ public final class ImageWire {
                 message.getFormatLevel(),
                 message.hasLogSettings()
                         ? LogSettingsWire.settings(message.getLogSettings())
-                        : null);
+                        : null,
+                new DropRecords(
+                        message.getDroppedIdsList().stream().map(CollectionId::new).toList()));
     }
 
     static MetadataCollection collection(CollectionImage collection) {

@@ -176,6 +176,7 @@ class MetadataWireTest {
                     new Command.DeclareCollection(
                             DOCS, new CollectionSpec(0, ElementType.FLOAT32, null, 3), null),
                     new Command.DropCollection(DOCS),
+                    new Command.SkipCollectionIds(1L << 40),
                     new Command.FixDimension(ONE, 7),
                     new Command.SetIndex(ONE, IndexMode.DEFAULT, "{\"m\":8}"),
                     new Command.SetIndex(ONE, null, "{}"),
@@ -226,6 +227,7 @@ class MetadataWireTest {
                     new MetadataRecord.CollectionDeclared(FULL),
                     new MetadataRecord.CollectionDeclared(BARE),
                     new MetadataRecord.CollectionDropped(ONE),
+                    new MetadataRecord.CollectionIdsSkipped(1L << 40),
                     new MetadataRecord.DimensionFixed(ONE, 7),
                     new MetadataRecord.IndexSet(ONE, IndexMode.DEFAULT, "{}"),
                     new MetadataRecord.IndexSet(ONE, null, "{}"),

@@ -34,6 +34,7 @@ import java.util.zip.CRC32;
  * CLUSTER/corrupt/KEY
  * CLUSTER/directories/DIRECTORY/GENERATION-TOKEN
  * CLUSTER/losses/plan
+ * CLUSTER/losses/dropped
  * CLUSTER/losses/group-GROUP
  * CLUSTER/groups/GROUP/eEPOCH/claims/TOKEN
  * CLUSTER/groups/GROUP/eEPOCH/manifests/SERIAL
@@ -126,6 +127,10 @@ public final class BucketLayout {
 
     public static String planLosses(String cluster) {
         return lossesPrefix(cluster) + "plan";
+    }
+
+    public static String lateDrops(String cluster) {
+        return lossesPrefix(cluster) + "dropped";
     }
 
     public static String groupLosses(String cluster, ShardGroupId group) {

@@ -258,16 +258,20 @@ public final class BucketReader {
                 .toList()
                 .reversed()
                 .stream()
-                .flatMap(
-                        key ->
-                                ifReadable(
-                                        () ->
-                                                Optional.of(
-                                                        read(
-                                                                key,
-                                                                StoredImage::decode,
-                                                                StoredImage::key)))
-                                        .stream());
+                .flatMap(this::readableImage);
+    }
+
+    /** Returns the readable images that precede one, newest first. Each is read on demand. */
+    public Stream<StoredImage> imagesBefore(StoredImage image) {
+        return newestFirst(BucketLayout.imagesPrefix(image.cluster()), ImageKey.class)
+                .map(ObjectInfo::key)
+                .filter(key -> key.compareTo(image.key()) < 0)
+                .flatMap(this::readableImage);
+    }
+
+    private Stream<StoredImage> readableImage(String key) {
+        return ifReadable(() -> Optional.of(read(key, StoredImage::decode, StoredImage::key)))
+                .stream();
     }
 
     public Optional<StoredImage> newestImage(String cluster) {

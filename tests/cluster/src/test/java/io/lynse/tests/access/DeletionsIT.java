@@ -114,6 +114,7 @@ class DeletionsIT {
             /cluster/backup/sweep 'dry_run': false
             /cluster/force-promote 'group': 'g00', 'to': 'only', 'accept_data_loss': true
             /cluster/restore-group 'group': 'g00', 'accept_data_loss': true
+            /cluster/discard-shard 'group': 'g00', 'collection_id': 1, 'accept_data_loss': true
             /cluster/reshard/repair ~, 'accept_data_loss': true
             Points/Delete 'points': [1]
             Points/UpdateBatch 'operations': [{'delete': {'points': [1]}}]

@@ -26,7 +26,7 @@ public record Commands(Api api) {
     }
 
     /** Asserts that the command fails, and returns its standard error. */
-    String errorOf(String... arguments) {
+    public String errorOf(String... arguments) {
         return run(1, arguments).err();
     }
 

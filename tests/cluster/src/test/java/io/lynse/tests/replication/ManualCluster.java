@@ -5,6 +5,7 @@ import io.lynse.backend.Backend;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.SwitchGate;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.database.ClusterBackend;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -158,6 +159,12 @@ final class ManualCluster implements AutoCloseable {
                         reports,
                         gate,
                         _ -> Optional.empty(),
+                        new UnknownShardMonitor(
+                                metadata,
+                                new LeaderCommands(metadata, new AlwaysLeader()),
+                                new ClusterHealth(),
+                                groups,
+                                reports),
                         ManualCluster::writeId,
                         /* storeImage= */ null);
         var service = new WriteService(metadata, groups, clock, ManualCluster::writeId);

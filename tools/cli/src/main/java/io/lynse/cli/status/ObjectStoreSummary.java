@@ -45,6 +45,7 @@ final class ObjectStoreSummary {
         int missing = restore.path("missing").size();
         if (missing > 0)
             lines.add("  data is missing from the restore (" + missing + "); see --verbose");
+        restore.path("dropped").forEach(notice -> lines.add("  " + notice.asString("?")));
         return lines;
     }
 
@@ -56,6 +57,7 @@ final class ObjectStoreSummary {
     private static void addRestore(JsonNode restore, List<String> lines) {
         if (!restore.isObject()) return;
         lines.add("  restore            " + progress(restore));
+        restore.path("dropped").forEach(notice -> lines.add("    " + notice.asString("?")));
         restore.path("missing").forEach(loss -> lines.add("    missing: " + loss.asString("?")));
         for (JsonNode group : restore.path("groups")) {
             JsonNode until = group.path("complete_until");

@@ -65,10 +65,15 @@ final class CollectionWorkload {
     }
 
     void create() throws IOException {
+        fill();
+        takeSnapshot();
+    }
+
+    /** Creates the collection with every id. */
+    void fill() throws IOException {
         api.callWithRetry("/required_collection", body(Map.of("dim", 2, "shards", anyWidth())));
         table = readTable();
         upsert(IDS);
-        takeSnapshot();
     }
 
     /** Sends random requests until the node is killed, or a write has an unknown outcome. */

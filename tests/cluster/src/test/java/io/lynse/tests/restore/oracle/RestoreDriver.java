@@ -18,9 +18,13 @@ import io.lynse.tests.oracle.CollectionHistory;
 import io.lynse.tests.oracle.RestoreOracle;
 import io.lynse.tests.oracle.RestoreReport;
 
+import org.springframework.util.FileSystemUtils;
+
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,6 +50,8 @@ public final class RestoreDriver implements AutoCloseable {
         WRITE,
         TABLE_SWITCHED,
         SNAPSHOT_LOADED,
+        DROP_NAMED,
+        METADATA_ROLLED_BACK,
         BACKUP_RESTORED,
         NEWEST_STATE_RESTORED,
         OBJECTS_CORRUPTED,
@@ -58,7 +64,15 @@ public final class RestoreDriver implements AutoCloseable {
     static final int GROUPS = 3;
     private static final int COLLECTIONS = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** Exceeds the retry interval of uploads. No check depends on their completion. */
+    private static final Duration UPLOAD_PAUSE = Duration.ofSeconds(6);
+
     private static final String ACCEPT_DATA_LOSS = "--accept-data-loss";
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
 
     private record Backup(String name, long startMillis) {}
 
@@ -92,7 +106,11 @@ public final class RestoreDriver implements AutoCloseable {
         var random = new SplittableRandom(seed);
         String database = "seed" + seed;
         EqualCluster.awaitHealthy(node, 1);
+        boolean rollsBack = seed % 8 == 3;
+        if (rollsBack) copyMetadata();
         List<CollectionWorkload> workloads = createCollections(database, random);
+        var migration = new AliasMigration(api, database, new SplittableRandom(seed));
+        migration.prepare();
         String cluster = api.clusterInfo().path("cluster_id").asString();
         if (seed % 2 == 0) deleteUploadedFiles(cluster, new SplittableRandom(seed));
         var backups = new ArrayList<>(List.of(backUp(database).orElseThrow()));
@@ -103,7 +121,10 @@ public final class RestoreDriver implements AutoCloseable {
         store.injectTransientFaults(seed);
         // Few backups finish before a random kill, so some seeds wait for one.
         boolean awaitsBackup = seed % 4 == 0;
-        backups.addAll(runUntilKilled(database, workloads, prefixes, awaitsBackup, random));
+        Step lastStep = () -> migrate(migration, prefixes, seed);
+        backups.addAll(
+                runUntilKilled(database, workloads, prefixes, awaitsBackup, lastStep, random));
+        if (rollsBack) runWithOldMetadata(cluster, database, workloads);
         store.heal();
 
         store.injectTransientFaults(~seed);
@@ -119,8 +140,86 @@ public final class RestoreDriver implements AutoCloseable {
         }
         System.out.println("  " + report);
         check(report, workloads, backups.getFirst());
+        JsonNode dropped =
+                api.get("/api/v1/cluster/status").json().findPath("restore").path("dropped");
+        System.out.println("  dropped: " + dropped);
+        if (!dropped.isEmpty()) count(Event.DROP_NAMED);
+        migration.check(report, dropped.toString(), TIMEOUT);
         store.heal();
         api.callWithRetry("/drop_database", Map.of("database_name", database));
+        for (JsonNode problem : unknownShards()) {
+            String subject = problem.path("subject").asString();
+            int slash = subject.indexOf('/');
+            api.callWithRetry(
+                    "/cluster/discard-shard",
+                    Map.of(
+                            "group",
+                            subject.substring(0, slash),
+                            "collection_id",
+                            Long.parseLong(subject.substring(slash + 1)),
+                            "accept_data_loss",
+                            true));
+        }
+    }
+
+    /** In every fourth seed, only the metadata's uploads can include the drop. */
+    private void migrate(AliasMigration migration, List<String> prefixes, long seed)
+            throws IOException, InterruptedException {
+        boolean groupsUpload = seed % 4 != 1;
+        if (!groupsUpload) {
+            store.heal();
+            for (String group : prefixes.subList(1, prefixes.size())) store.failUploads(group);
+        }
+        migration.run(groupsUpload);
+        Thread.sleep(
+                groupsUpload
+                        ? new SplittableRandom(seed).nextLong(UPLOAD_PAUSE.toMillis() / 4)
+                        : UPLOAD_PAUSE.toMillis());
+    }
+
+    private void copyMetadata() throws IOException {
+        node.stop();
+        FileSystemUtils.copyRecursively(node.dataDirectory().resolve("metadata"), metadataCopy());
+        node = template.start().awaitReady();
+        EqualCluster.awaitHealthy(node, 1);
+    }
+
+    private Path metadataCopy() {
+        return node.dataDirectory().resolveSibling("metadata-copy");
+    }
+
+    /**
+     * Runs the node with metadata from before the seed, and without a cache. The groups keep
+     * uploading, so the restore shows any row that the node deletes.
+     */
+    private void runWithOldMetadata(
+            String cluster, String database, List<CollectionWorkload> workloads)
+            throws IOException, InterruptedException {
+        Path metadata = node.dataDirectory().resolve("metadata");
+        Repository.deleteAll(metadata);
+        Files.move(metadataCopy(), metadata);
+        Files.delete(node.dataDirectory().resolve("cluster_state.cache.json"));
+        store.heal();
+        store.failUploads(BucketLayout.imagesPrefix(cluster));
+        node = template.start().awaitReady();
+        api.callWithRetry("/create_database", Map.of("database_name", database));
+        api.callWithRetry("/drop_database", Map.of("database_name", database));
+        for (CollectionWorkload workload : workloads)
+            await("a report of " + workload.name)
+                    .atMost(TIMEOUT)
+                    .until(() -> unknownShards().toString().contains(workload.name.toString()));
+        Thread.sleep(UPLOAD_PAUSE);
+        node.kill();
+        count(Event.METADATA_ROLLED_BACK);
+    }
+
+    private List<JsonNode> unknownShards() throws IOException {
+        return api.get("/api/v1/cluster/health")
+                .json()
+                .findPath("problems")
+                .valueStream()
+                .filter(problem -> problem.path("code").asString().equals("shard_unknown"))
+                .toList();
     }
 
     private List<CollectionWorkload> createCollections(String database, SplittableRandom random)
@@ -145,6 +244,7 @@ public final class RestoreDriver implements AutoCloseable {
             List<CollectionWorkload> workloads,
             List<String> prefixes,
             boolean awaitsBackup,
+            Step lastStep,
             SplittableRandom random)
             throws Exception {
         var clients = new ArrayList<Future<?>>();
@@ -180,6 +280,7 @@ public final class RestoreDriver implements AutoCloseable {
                                         return attempts.getLast().get().isPresent();
                                     });
                 }
+                lastStep.run();
                 assertThat(node.isAlive()).as("the node runs until it is killed").isTrue();
             } finally {
                 node.kill();

@@ -1,0 +1,220 @@
+package io.lynse.coordinator.collection;
+
+import io.lynse.backend.health.HealthCode;
+import io.lynse.backend.health.HealthProblem;
+import io.lynse.backend.health.HealthReport;
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.routing.FailureReports;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.ShardClient;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.GroupLayout;
+import io.lynse.metadata.LeaseEpoch;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.task.PeriodicTask;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * Reports {@linkplain UnknownShards unknown shards} on every coordinator, and deletes one at an
+ * operator's request. A group returns with other data only in a new epoch, so a group without such
+ * shards is checked once per epoch and format level. Thread-safe.
+ */
+public final class UnknownShardMonitor implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private record GroupState(Epoch epoch, int formatLevel) {}
+
+    private final MetadataAuthority authority;
+    private final LeaderCommands commands;
+    private final ClusterHealth health;
+    private final GroupCalls groups;
+    private final FailureReports failureReports;
+    private final PeriodicTask task =
+            new PeriodicTask("lynse-unknown-shards", INTERVAL, this::poll);
+    private final Map<ShardGroupId, GroupState> verified = new ConcurrentHashMap<>();
+    private final Map<ShardGroupId, List<CollectionInfo>> unknown = new ConcurrentHashMap<>();
+
+    public UnknownShardMonitor(
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            ClusterHealth health,
+            GroupCalls groups,
+            FailureReports failureReports) {
+        this.authority = authority;
+        this.commands = commands;
+        this.health = health;
+        this.groups = groups;
+        this.failureReports = failureReports;
+    }
+
+    public void start() {
+        task.startNow();
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+
+    private void poll() {
+        ClusterImage image = authority.image();
+        List<ShardGroupId> pending =
+                image.groups().keySet().stream()
+                        .filter(group -> !state(image, group).equals(verified.get(group)))
+                        .toList();
+        List<ShardGroupId> available =
+                pending.stream()
+                        .filter(
+                                group ->
+                                        health.group(group)
+                                                .filter(GroupStatus::hasPrimary)
+                                                .isPresent())
+                        .toList();
+        // A group that fails stays pending.
+        var _ = groups.inParallel(available, group -> check(group, Deadline.after(CALL_TIMEOUT)));
+        if (pending.isEmpty()) authority.awaitNewer(image, Deadline.after(IDLE_WAIT));
+    }
+
+    private static GroupState state(ClusterImage image, ShardGroupId group) {
+        return new GroupState(image.group(group).epoch(), image.formatLevel());
+    }
+
+    /** Lists a group's catalog, and returns its unknown shards. */
+    List<CollectionInfo> check(ShardGroupId group, Deadline deadline) {
+        GroupState state = state(authority.image(), group);
+        GroupCatalog catalog =
+                groups.onPrimary(group, CALL_TIMEOUT, deadline, ShardClient::listCollections);
+        List<CollectionInfo> found = UnknownShards.in(authority.image(), group, catalog);
+        // The local image may lack a new collection.
+        if (!found.isEmpty())
+            found = UnknownShards.in(authority.confirmedImage(deadline), group, catalog);
+        unknown.put(group, found);
+        if (found.isEmpty()) verified.put(group, state);
+        else verified.remove(group);
+        return found;
+    }
+
+    /**
+     * Checks that a new collection takes neither the name nor the id of an unknown shard.
+     *
+     * @param shards the requested number of shards, or 0 for the default
+     * @throws LynseException Conflict if it may. Before the finalization, Unavailable if one of the
+     *     collection's groups has never responded.
+     */
+    void requireCreatable(CollectionName name, int shards, Deadline deadline) {
+        ClusterImage image = authority.image();
+        // Consecutive ids can repeat those of any shard that this coordinator has not seen.
+        boolean consecutiveIds = image.formatLevel() < FormatLevel.DATA_SAFETY;
+        if (consecutiveIds) {
+            List<ShardGroupId> unseen =
+                    GroupLayout.groupsForNewCollection(image, shards).stream()
+                            .filter(group -> !unknown.containsKey(group))
+                            .toList();
+            var _ = groups.allOrThrow(unseen, group -> check(group, deadline));
+        }
+        Predicate<CollectionInfo> blocks =
+                shard -> consecutiveIds || shard.name().equals(name.visible());
+        for (ShardGroupId group : image.groups().keySet()) {
+            if (unknown.getOrDefault(group, List.of()).stream().noneMatch(blocks)) continue;
+            // An operator may just have discarded the shard.
+            Optional<CollectionInfo> shard =
+                    check(group, deadline).stream().filter(blocks).findFirst();
+            if (shard.isPresent())
+                throw conflict(
+                        "cannot create collection %s: shard group %s has a shard with the id %s that is unknown to the cluster metadata. Run lynse status, and resolve the problem shard_unknown"
+                                .formatted(name.visible(), group, shard.get().id()));
+        }
+    }
+
+    /**
+     * Deletes an unknown shard, and returns the name of its collection.
+     *
+     * @throws LynseException NotFound unless the shard exists and is unknown; Conflict if the loss
+     *     is not accepted, or the upgrade is not finalized
+     */
+    public CollectionName discard(
+            ShardGroupId group, CollectionId id, boolean lossAccepted, Deadline deadline) {
+        if (!authority.image().groups().containsKey(group))
+            throw new LynseException(new LynseError.NotFound("shard group", group.value()));
+        CollectionInfo shard =
+                check(group, deadline).stream()
+                        .filter(each -> each.id().equals(id))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new LynseException(
+                                                new LynseError.NotFound(
+                                                        "unknown shard", group + "/" + id)));
+        if (!authority.image().recordsDrops())
+            throw conflict(
+                    "discarding a shard needs drop records; run lynse cluster finalize-upgrade"
+                            + " first");
+        if (!lossAccepted)
+            throw conflict(
+                    "discarding shard %s deletes the rows of collection %s in shard group %s permanently. Set accept_data_loss (--accept-data-loss)"
+                            .formatted(id, shard.name(), group));
+        // The group never accepts this id again.
+        LeaseEpoch lease =
+                commands.propose(new Command.SkipCollectionIds(id.value() + 1), deadline).lease();
+        new SchemaCalls(groups, failureReports)
+                .applyToAll(List.of(group), OutgoingEntry.drop(id), lease, deadline);
+        // The shard may have blocked repairs.
+        failureReports.reportCatalog(group);
+        return shard.name();
+    }
+
+    public boolean hasUnknownShards() {
+        return unknown.values().stream().anyMatch(shards -> !shards.isEmpty());
+    }
+
+    /** Returns the report with one problem for each unknown shard. */
+    public HealthReport addProblems(HealthReport report) {
+        var problems = new ArrayList<>(report.problems());
+        for (ShardGroupId group : authority.image().groups().keySet()) {
+            for (CollectionInfo shard : unknown.getOrDefault(group, List.of()))
+                problems.add(problem(group, shard));
+        }
+        return HealthReport.of(report.status() == HealthReport.Overall.DOWN, problems);
+    }
+
+    private static HealthProblem problem(ShardGroupId group, CollectionInfo shard) {
+        return HealthProblem.of(
+                        HealthCode.SHARD_UNKNOWN,
+                        HealthProblem.Level.WARNING,
+                        group + "/" + shard.id(),
+                        List.of(group.value()),
+                        "Shard group %s keeps shard %s of %s, which the cluster metadata neither lists nor has dropped"
+                                .formatted(group, shard.id(), shard.name()),
+                        "If the metadata was rolled back, restore or recover the newer metadata."
+                                + " Otherwise, discard the shard. Without --accept-data-loss, the"
+                                + " command changes nothing")
+                .withCommand("lynse cluster discard-shard " + group + " " + shard.id());
+    }
+
+    private static LynseException conflict(String reason) {
+        return new LynseException(new LynseError.Conflict(reason));
+    }
+}

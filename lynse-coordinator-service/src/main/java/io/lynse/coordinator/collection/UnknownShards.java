@@ -1,0 +1,56 @@
+package io.lynse.coordinator.collection;
+
+import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.metadata.Generation;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.cluster.ShardGroupId;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds the shards that the metadata neither lists nor has dropped, for example after the owners
+ * were restored from a backup. Such a shard may have acknowledged rows, so only an operator deletes
+ * it.
+ */
+final class UnknownShards {
+    private UnknownShards() {}
+
+    /**
+     * Returns a group's unknown shards in the order of their ids.
+     *
+     * @param image must be confirmed after the listing, or a new collection can appear unknown
+     */
+    static List<CollectionInfo> in(ClusterImage image, ShardGroupId group, GroupCatalog catalog) {
+        var names = new HashMap<CollectionId, CollectionName>();
+        for (CollectionImage collection : image.collections().values()) {
+            for (Generation generation : collection.generations()) {
+                if (generation.table().groups().contains(group))
+                    names.put(generation.id(), collection.name().visible());
+            }
+        }
+        Set<CollectionId> listed = image.generationIds();
+        return catalog.collections().stream()
+                .filter(
+                        shard ->
+                                listed.contains(shard.id())
+                                        ? !shard.name().visible().equals(names.get(shard.id()))
+                                        : !image.isDropped(shard.id()))
+                .sorted(Comparator.comparingLong(shard -> shard.id().value()))
+                .toList();
+    }
+
+    /** Lowers the id limit of a database's drop, so that the drop spares the unknown shards. */
+    static long dropLimit(List<CollectionInfo> unknown, String database, long idLimit) {
+        return unknown.stream()
+                .filter(shard -> shard.name().database().equals(database))
+                .mapToLong(shard -> shard.id().value())
+                .reduce(idLimit, Math::min);
+    }
+}
