@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.backend.status.Upgrade;
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterInventory;
 import io.lynse.coordinator.events.EventRecorder;
@@ -40,8 +41,12 @@ class CoordinatorOverview {
     }
 
     @Bean
-    Upgrade upgrade(MetadataAuthority authority, ClusterHealth health, ShardClients shards) {
-        return new ClusterUpgrade(authority, health, shards);
+    Upgrade upgrade(
+            MetadataAuthority authority,
+            ClusterHealth health,
+            ShardClients shards,
+            UnknownShardMonitor unknownShards) {
+        return new ClusterUpgrade(authority, health, shards, unknownShards::requireDropsApplied);
     }
 
     @Bean

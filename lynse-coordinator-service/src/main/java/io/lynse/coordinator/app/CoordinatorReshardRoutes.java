@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
@@ -44,10 +45,18 @@ class CoordinatorReshardRoutes {
             ShardClients shards,
             ReshardingLoop loop,
             IncompleteShardMonitor incompleteShards,
+            UnknownShardMonitor unknownShards,
             ReshardingOverview overview) {
         var survey = new CapacitySurvey(groups, shards, health);
         return new ReshardController(
-                new ReshardingService(authority, lease, gate, health, survey, loop::endGracePeriod),
+                new ReshardingService(
+                        authority,
+                        lease,
+                        gate,
+                        health,
+                        survey,
+                        unknownShards,
+                        loop::endGracePeriod),
                 overview,
                 incompleteShards);
     }

@@ -44,6 +44,7 @@ public final class CollectionLoads {
     private final GroupCalls groups;
     private final SchemaCalls schema;
     private final SwitchGate switches;
+    private final UnknownShardMonitor unknownShards;
     private final @Nullable Consumer<Deadline> storeImage;
 
     CollectionLoads(
@@ -52,12 +53,14 @@ public final class CollectionLoads {
             GroupCalls groups,
             SchemaCalls schema,
             SwitchGate switches,
+            UnknownShardMonitor unknownShards,
             @Nullable Consumer<Deadline> storeImage) {
         this.authority = authority;
         this.commands = commands;
         this.groups = groups;
         this.schema = schema;
         this.switches = switches;
+        this.unknownShards = unknownShards;
         this.storeImage = storeImage;
     }
 
@@ -108,6 +111,10 @@ public final class CollectionLoads {
 
     private void commit(CollectionSwitch change, Deadline deadline) {
         ClusterImage before = authority.image();
+        before.collection(change.loaded())
+                .filter(loaded -> loaded.name().isHidden())
+                .map(loaded -> before.collection(loaded.name().visible()))
+                .ifPresent(replaced -> unknownShards.requireRemovable(replaced, deadline));
         LeaderCommands.Result result =
                 commands.propose(new Command.SwitchCollection(change), deadline);
         CollectionImage current = result.image().collection(change.loaded()).orElse(null);
@@ -165,6 +172,7 @@ public final class CollectionLoads {
             commit(lost.get(), within);
             return;
         }
+        unknownShards.requireRemovable(hidden, within);
         LeaderCommands.Result result = commands.propose(new Command.DropCollection(name), within);
         // Without a record, a delayed switch may have made the collection visible.
         if (!result.records().isEmpty()) drop(hidden.generation(), result, within);

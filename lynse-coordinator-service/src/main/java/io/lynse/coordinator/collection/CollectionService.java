@@ -115,7 +115,9 @@ public final class CollectionService {
         this.gate = gate;
         this.schema = new SchemaCalls(groups, failureReports);
         this.writeIds = writeIds;
-        this.loads = new CollectionLoads(authority, commands, groups, schema, switches, storeImage);
+        this.loads =
+                new CollectionLoads(
+                        authority, commands, groups, schema, switches, unknownShards, storeImage);
     }
 
     public CollectionLoads loads() {
@@ -142,6 +144,10 @@ public final class CollectionService {
 
     /** Drops a database and returns whether it existed. */
     public boolean dropDatabase(String database, Deadline deadline) {
+        for (CollectionImage collection : authority.image().collections().values()) {
+            if (collection.name().database().equals(database))
+                unknownShards.requireRemovable(collection, deadline);
+        }
         // Read the id limit before proposing. The entry may reach a group much later, when the
         // database has been recreated with new collections. The next reconciliation drops any
         // collection that is created between this read and the proposal.
@@ -347,6 +353,7 @@ public final class CollectionService {
             if (authority.image().collectionByAlias(name).isEmpty()) return false;
             throw new LynseException(AliasChange.nameIsAlias(name));
         }
+        unknownShards.requireRemovable(existing.get(), deadline);
         LeaseEpoch lease = propose(new Command.DropCollection(name), deadline).lease();
         for (Generation generation : existing.get().generations()) {
             drop(generation.table().groups(), OutgoingEntry.drop(generation.id()), lease, deadline);

@@ -15,7 +15,7 @@ import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.metadata.Command;
+import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.GroupLayout;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.CollectionId;
@@ -112,7 +112,9 @@ public final class UnknownShardMonitor implements AutoCloseable {
         if (!found.isEmpty())
             found = UnknownShards.in(authority.confirmedImage(deadline), group, catalog);
         unknown.put(group, found);
-        if (found.isEmpty()) verified.put(group, state);
+        // The old shards of an incomplete shard can become unknown after its repair.
+        if (found.isEmpty() && IncompleteShards.in(authority.image(), group, catalog).isEmpty())
+            verified.put(group, state);
         else verified.remove(group);
         return found;
     }
@@ -135,17 +137,22 @@ public final class UnknownShardMonitor implements AutoCloseable {
                             .toList();
             var _ = groups.allOrThrow(unseen, group -> check(group, deadline));
         }
-        Predicate<CollectionInfo> blocks =
-                shard -> consecutiveIds || shard.name().equals(name.visible());
-        for (ShardGroupId group : image.groups().keySet()) {
+        requireNone(
+                shard -> consecutiveIds || shard.name().equals(name.visible()),
+                "create collection " + name.visible(),
+                deadline);
+    }
+
+    private void requireNone(Predicate<CollectionInfo> blocks, String action, Deadline deadline) {
+        for (ShardGroupId group : authority.image().groups().keySet()) {
             if (unknown.getOrDefault(group, List.of()).stream().noneMatch(blocks)) continue;
             // An operator may just have discarded the shard.
             Optional<CollectionInfo> shard =
                     check(group, deadline).stream().filter(blocks).findFirst();
             if (shard.isPresent())
                 throw conflict(
-                        "cannot create collection %s: shard group %s has a shard with the id %s that is unknown to the cluster metadata. Run lynse status, and resolve the problem shard_unknown"
-                                .formatted(name.visible(), group, shard.get().id()));
+                        "cannot %s: shard group %s has a shard with the id %s that is unknown to the cluster metadata. Run lynse status, and resolve the problem shard_unknown"
+                                .formatted(action, group, shard.get().id()));
         }
     }
 
@@ -176,14 +183,54 @@ public final class UnknownShardMonitor implements AutoCloseable {
             throw conflict(
                     "discarding shard %s deletes the rows of collection %s in shard group %s permanently. Set accept_data_loss (--accept-data-loss)"
                             .formatted(id, shard.name(), group));
-        // The group never accepts this id again.
+        // The group never accepts this id again, and the lost history may have used the next ones.
         LeaseEpoch lease =
-                commands.propose(new Command.SkipCollectionIds(id.value() + 1), deadline).lease();
+                commands.propose(LeaderCommands.randomSkip(id.value() + 1), deadline).lease();
         new SchemaCalls(groups, failureReports)
                 .applyToAll(List.of(group), OutgoingEntry.drop(id), lease, deadline);
         // The shard may have blocked repairs.
         failureReports.reportCatalog(group);
         return shard.name();
+    }
+
+    /**
+     * Checks that no reported unknown shard has the id of one of a collection's generations. The
+     * removal of that generation would also mark the shard as dropped.
+     *
+     * @throws LynseException Conflict if such a shard exists
+     */
+    public void requireRemovable(CollectionImage collection, Deadline deadline) {
+        requireNone(
+                shard ->
+                        collection.generations().stream()
+                                .anyMatch(generation -> generation.id().equals(shard.id())),
+                "drop, replace or reshard collection " + collection.name().visible(),
+                deadline);
+    }
+
+    /**
+     * Checks that the groups have applied the drops before a finalization. These drops have no
+     * records, so their shards would become unknown. A group with an unknown shard passes, because
+     * it receives no repairs until the finalization.
+     *
+     * @throws LynseException Unavailable if a drop is pending, or a group does not respond
+     */
+    public void requireDropsApplied(Deadline deadline) {
+        if (authority.image().recordsDrops()) return;
+        for (ShardGroupId group : authority.image().groups().keySet()) {
+            GroupCatalog catalog =
+                    groups.onPrimary(group, CALL_TIMEOUT, deadline, ShardClient::listCollections);
+            if (CatalogDiff.between(authority.confirmedImage(deadline), group, catalog)
+                            instanceof CatalogDiff.Comparison.Differs(var repairs)
+                    && repairs.stream().anyMatch(CatalogRepair.Drop.class::isInstance)) {
+                failureReports.reportCatalog(group);
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "cannot finalize the upgrade; shard group %s has not applied the drop of a collection yet. Retry shortly"
+                                        .formatted(group),
+                                INTERVAL));
+            }
+        }
     }
 
     public boolean hasUnknownShards() {

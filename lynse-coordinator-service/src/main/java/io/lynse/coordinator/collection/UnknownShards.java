@@ -36,12 +36,18 @@ final class UnknownShards {
             }
         }
         Set<CollectionId> listed = image.generationIds();
+        // The repair of an incomplete shard needs these shards, even without a drop record.
+        List<CollectionId> oldShards =
+                IncompleteShards.in(image, group, catalog).stream()
+                        .flatMap(each -> IncompleteShards.oldShards(each, catalog).stream())
+                        .toList();
         return catalog.collections().stream()
                 .filter(
                         shard ->
                                 listed.contains(shard.id())
                                         ? !shard.name().visible().equals(names.get(shard.id()))
-                                        : !image.isDropped(shard.id()))
+                                        : !image.isDropped(shard.id())
+                                                && !oldShards.contains(shard.id()))
                 .sorted(Comparator.comparingLong(shard -> shard.id().value()))
                 .toList();
     }

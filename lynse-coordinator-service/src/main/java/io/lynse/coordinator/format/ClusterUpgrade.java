@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Finalizes a cluster's upgrade by recording the latest format level in the metadata. */
@@ -29,11 +30,17 @@ public final class ClusterUpgrade implements Upgrade {
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final ShardClients shards;
+    private final Consumer<Deadline> requireDropsApplied;
 
-    public ClusterUpgrade(MetadataAuthority authority, ClusterHealth health, ShardClients shards) {
+    public ClusterUpgrade(
+            MetadataAuthority authority,
+            ClusterHealth health,
+            ShardClients shards,
+            Consumer<Deadline> requireDropsApplied) {
         this.authority = authority;
         this.health = health;
         this.shards = shards;
+        this.requireDropsApplied = requireDropsApplied;
     }
 
     @Override
@@ -54,6 +61,7 @@ public final class ClusterUpgrade implements Upgrade {
         LevelSurvey survey = LevelSurvey.take(nodes(image), image.topology() != null, shards);
         Optional<LynseError> obstacle = obstacle(survey, image.coordinators().values());
         if (obstacle.isPresent()) throw new LynseException(obstacle.get());
+        requireDropsApplied.accept(deadline);
         authority.propose(new Command.RaiseFormatLevel(FormatLevel.CURRENT), deadline);
         return true;
     }

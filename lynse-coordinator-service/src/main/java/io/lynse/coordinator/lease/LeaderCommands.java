@@ -99,6 +99,11 @@ public final class LeaderCommands {
         }
     }
 
+    /** Returns a command that moves the collection ids to a random range above an id. */
+    public static Command randomSkip(long id) {
+        return new Command.SkipCollectionIds(id + RANDOM.nextLong(1, ID_SKIP_MAX));
+    }
+
     private static boolean createsGeneration(Command command) {
         return command instanceof Command.DeclareCollection
                 || command instanceof Command.DefineCollection
@@ -114,9 +119,8 @@ public final class LeaderCommands {
         ClusterImage image = authority.image();
         if (lease.value() == lastLeaseWithSkip || image.formatLevel() < FormatLevel.DATA_SAFETY)
             return;
-        long next = image.nextCollectionId() + RANDOM.nextLong(ID_SKIP_MAX);
         authority.propose(
-                new Command.UnderLease(lease, new Command.SkipCollectionIds(next)), deadline);
+                new Command.UnderLease(lease, randomSkip(image.nextCollectionId())), deadline);
         lastLeaseWithSkip = lease.value();
     }
 }

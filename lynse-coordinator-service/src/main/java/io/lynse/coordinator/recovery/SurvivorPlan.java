@@ -224,11 +224,24 @@ record SurvivorPlan(
                             + " becomes the only metadata voter. The cluster adds voters when meta"
                             + " nodes join.");
         return new SurvivorPlan(
-                withNewLease(image.recovered()),
+                withNewLease(withNewerIds(image, survivors.values()).recovered()),
                 voter == null ? null : voter.uri(),
                 refusals,
                 losses,
                 notes);
+    }
+
+    /** Skips the survivors' collection ids, because a lost skip can exceed the recovery gap. */
+    private static ClusterImage withNewerIds(
+            ClusterImage image, Collection<HostFinding.Survivor> survivors) {
+        long largest =
+                survivors.stream()
+                        .flatMap(survivor -> survivor.members().values().stream())
+                        .mapToLong(MemberLog::largestCollectionId)
+                        .reduce(0, Math::max);
+        return image.recordsDrops() && largest >= image.nextCollectionId()
+                ? image.apply(new MetadataRecord.CollectionIdsSkipped(largest + 1))
+                : image;
     }
 
     /**

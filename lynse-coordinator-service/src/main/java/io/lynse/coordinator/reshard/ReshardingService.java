@@ -1,5 +1,6 @@
 package io.lynse.coordinator.reshard;
 
+import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaderCommands;
@@ -78,6 +79,7 @@ public final class ReshardingService {
     private final FormatGate gate;
     private final ClusterHealth health;
     private final CapacitySurvey survey;
+    private final UnknownShardMonitor unknownShards;
     private final Consumer<CollectionId> endGracePeriod;
 
     /** Orders the starts, so that each estimate counts the earlier ones. */
@@ -89,6 +91,7 @@ public final class ReshardingService {
             FormatGate gate,
             ClusterHealth health,
             CapacitySurvey survey,
+            UnknownShardMonitor unknownShards,
             Consumer<CollectionId> endGracePeriod) {
         this.authority = authority;
         this.leadership = leadership;
@@ -96,6 +99,7 @@ public final class ReshardingService {
         this.gate = gate;
         this.health = health;
         this.survey = survey;
+        this.unknownShards = unknownShards;
         this.endGracePeriod = endGracePeriod;
     }
 
@@ -142,6 +146,7 @@ public final class ReshardingService {
             Mode mode,
             Deadline deadline) {
         requireStartable(image, collection, shards);
+        unknownShards.requireRemovable(collection, deadline);
         CollectionName name = collection.name();
         var target =
                 BucketTable.striped(

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Keeps the collections that were dropped after a checkpoint. The writes that made such a
@@ -47,18 +48,19 @@ record LateDrops(ClusterImage image, List<String> notices) {
             CollectionName name = shard.getValue();
             if (notices.containsKey(name)) continue;
             CollectionImage definition = definitions.apply(id).orElse(null);
+            boolean hidden = definition != null && definition.name().isHidden();
             // An abandoned load has only copies.
-            if (definition != null && definition.name().isHidden()) continue;
+            if (hidden && !showsLoadSwitch(id, checkpoints)) continue;
             String outcome;
             if (hasStoredSuccessor(image, name, checkpoints)) {
                 outcome =
                         "It stays dropped, because a checkpoint has a newer collection of that"
                                 + " name";
-            } else if (definition != null && isWhole(definition, checkpoints)) {
+            } else if (definition != null && !hidden && isWhole(definition, checkpoints)) {
                 image = RestoredImage.withCollection(image, definition);
                 outcome = "It is restored without its aliases. Drop it again if it is obsolete";
             } else if (image.recordsDrops() && image.collection(name) == null) {
-                image = image.withDrops(image.drops().without(Set.of(id)));
+                image = image.withDrops(image.drops().without(filledShards(name, checkpoints)));
                 outcome =
                         "It cannot be restored whole. Its shards are kept, and reported as"
                                 + " shard_unknown";
@@ -112,6 +114,25 @@ record LateDrops(ClusterImage image, List<String> notices) {
                             });
         }
         return dropped;
+    }
+
+    private static boolean showsLoadSwitch(
+            CollectionId id, Map<ShardGroupId, CheckpointCatalog> checkpoints) {
+        return checkpoints.values().stream()
+                .anyMatch(
+                        catalog ->
+                                catalog.accessOf(id).version() > CollectionAccess.LOADED.version());
+    }
+
+    /** Returns all filled generations of a name. Checkpoints can be on either side of a switch. */
+    private static Set<CollectionId> filledShards(
+            CollectionName name, Map<ShardGroupId, CheckpointCatalog> checkpoints) {
+        return checkpoints.values().stream()
+                .flatMap(catalog -> catalog.shards().entrySet().stream())
+                .filter(shard -> shard.getValue().name().equals(name))
+                .filter(shard -> IncompleteShards.isFilled(shard.getValue().access()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     private static boolean hasStoredSuccessor(

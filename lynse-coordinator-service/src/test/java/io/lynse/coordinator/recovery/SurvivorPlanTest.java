@@ -10,6 +10,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaState;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
@@ -147,6 +148,31 @@ class SurvivorPlanTest {
 
         assertThat(plan(IMAGE, LOST, voter("b", "x", null), survivor("c", log)).losses())
                 .hasSize(1);
+    }
+
+    @Test
+    void theCollectionIdsContinueAboveThoseOfTheSurvivors() {
+        long skippedTo = 1L << 32;
+        var epoch = new Epoch(EPOCH);
+        var log =
+                new MemberLog(
+                        new NodeId("c"),
+                        false,
+                        epoch,
+                        epoch,
+                        new Lsn(9),
+                        new Lsn(9),
+                        DataIntegrity.INTACT,
+                        skippedTo);
+
+        SurvivorPlan plan =
+                plan(
+                        IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY),
+                        LOST,
+                        LOST,
+                        survivor("c", log));
+
+        assertThat(plan.image().nextCollectionId()).isGreaterThan(skippedTo);
     }
 
     @Test

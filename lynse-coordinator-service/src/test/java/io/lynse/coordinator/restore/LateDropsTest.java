@@ -7,6 +7,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
+import io.lynse.metadata.Generation;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 class LateDropsTest {
     private static final CollectionName NAME = new CollectionName("db", "rows");
@@ -83,6 +85,63 @@ class LateDropsTest {
                 .singleElement()
                 .asString()
                 .contains("db/rows");
+    }
+
+    @Test
+    void everyFilledGenerationOfAReshardedCollectionIsKept() {
+        var target = new CollectionId(2);
+        var receiving =
+                new CheckpointCatalog.Shard(
+                        NAME, new CollectionAccess(CollectionAccess.Mode.RECEIVING, 2));
+        var beforeSwitch =
+                new CheckpointCatalog(
+                        Map.of(
+                                OLD,
+                                new CheckpointCatalog.Shard(NAME, CollectionAccess.INITIAL),
+                                target,
+                                receiving),
+                        3,
+                        _ -> true);
+        LateDrops late =
+                LateDrops.of(
+                        dropped.withDrops(dropped.drops().with(Set.of(target))),
+                        Map.of(
+                                new ShardGroupId("sg0"),
+                                stores(target),
+                                new ShardGroupId("sg1"),
+                                beforeSwitch),
+                        id -> Optional.of(definition.in(new Generation(id, definition.table()))));
+        assertThat(late.image().drops().ids()).isEmpty();
+        assertThat(late.notices()).hasSize(1);
+    }
+
+    @Test
+    void aLoadIsKeptOnlyIfACheckpointShowsItsSwitch() {
+        assertThat(decideLoad(CollectionAccess.LOADED))
+                .isEqualTo(new LateDrops(dropped, List.of()));
+        LateDrops late = decideLoad(new CollectionAccess(CollectionAccess.Mode.OPEN, 9));
+        assertThat(late.image().isDropped(OLD)).isFalse();
+        assertThat(late.image().collections()).isEmpty();
+        assertThat(late.notices()).singleElement().asString().contains("db/rows");
+    }
+
+    private LateDrops decideLoad(CollectionAccess access) {
+        var hidden =
+                new CollectionImage(
+                        OLD,
+                        new CollectionName("db", "rows", 7),
+                        4,
+                        ElementType.FLOAT32,
+                        null,
+                        null,
+                        CollectionImage.NO_PARAMETERS,
+                        definition.table(),
+                        0);
+        var checkpoint =
+                new CheckpointCatalog(
+                        Map.of(OLD, new CheckpointCatalog.Shard(NAME, access)), 2, OLD::equals);
+        return LateDrops.of(
+                dropped, Map.of(new ShardGroupId("sg0"), checkpoint), _ -> Optional.of(hidden));
     }
 
     private LateDrops decide(
