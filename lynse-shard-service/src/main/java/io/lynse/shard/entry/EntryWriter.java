@@ -52,8 +52,10 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
     private CompletableFuture<ApplyResult> checkAndSubmit(
             ParsedEntry entry, RequestMemory memory, Deadline deadline) {
         rejectRemovedVectors(entry);
-        if (entry.decoded().entry() instanceof VectorOperation.EraseRows(var erasure))
+        if (entry.decoded().entry() instanceof VectorOperation.EraseRows(var erasure)) {
             requireSingleGeneration(erasure);
+            requirePurged(erasure);
+        }
         Supplier<CompletableFuture<ApplyResult>> submission = () -> submit(entry, memory, deadline);
         // A retry must get the result of its first attempt, even if the filter is slower by now.
         return switch (entry.decoded().entry()) {
@@ -94,6 +96,18 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
                                         + "; repeat the erasure when its drop or resharding has"
                                         + " ended"));
             }
+        }
+    }
+
+    /** The rewrite would copy the removed vectors that live rows still have. */
+    private void requirePurged(RowErasure erasure) {
+        if (erasure.collection() instanceof CollectionId id
+                && !RemovedVectors.unpurged(engine().catalog().properties(id)).isEmpty()) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "a removed vector of "
+                                    + erasure.name()
+                                    + " is still being purged; repeat the erasure later"));
         }
     }
 

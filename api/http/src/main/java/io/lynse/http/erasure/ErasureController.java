@@ -40,9 +40,10 @@ final class ErasureController {
             members = {"database_name", "collection_name", "dropped"},
             conditions = "dropped")
     Envelope erase(JsonObject body, Deadline deadline) {
-        CollectionName name = body.collection();
-        ErasureService.Started started =
-                erasures.start(name, body.flag("dropped", false), deadline);
+        boolean dropped = body.flag("dropped", false);
+        // An alias may have taken the name of a dropped collection.
+        CollectionName name = dropped ? body.unresolvedCollection() : body.collection();
+        ErasureService.Started started = erasures.start(name, dropped, deadline);
         context.audit("erase", name);
         return Envelope.of(name)
                 .with(ID, Long.toString(started.id()))
@@ -54,8 +55,9 @@ final class ErasureController {
     Envelope status(JsonObject body, Deadline deadline) {
         body.allowOnly("database_name", "collection_name", ID);
         CollectionName name = body.collection();
-        ErasureStatus status = erasures.status(name, body.textOrNull(ID), deadline);
-        return Envelope.of(name)
+        ErasureStatus status =
+                erasures.status(name, body.unresolvedCollection(), body.textOrNull(ID), deadline);
+        return Envelope.of(status.erasure().name())
                 .with(ID, Long.toString(status.erasure().id()))
                 .with("requested", status.erasure().requested().toString())
                 .with("state", status.state().text())

@@ -84,15 +84,17 @@ public final class ErasureService {
     }
 
     /**
+     * @param given the name or alias in the request, which a dropped collection may have had
      * @param id null for the latest erasure of the collection
      */
-    public ErasureStatus status(CollectionName name, @Nullable String id, Deadline deadline) {
+    public ErasureStatus status(
+            CollectionName name, CollectionName given, @Nullable String id, Deadline deadline) {
         List<MemberProgress> members = target.members(deadline);
         RowErasure erasure =
                 members.stream()
                         .flatMap(each -> each.progress().applied().stream())
                         .map(RowErasure.Applied::erasure)
-                        .filter(each -> each.name().equals(name))
+                        .filter(each -> each.name().equals(name) || each.name().equals(given))
                         .filter(each -> id == null || id.equals(Long.toString(each.id())))
                         .max(Comparator.comparingLong(RowErasure::id))
                         .orElseThrow(() -> unknownErasure(name, members));
@@ -113,7 +115,7 @@ public final class ErasureService {
                 missingGroups,
                 pending,
                 remains(entries),
-                snapshots.apply(name, erasure.requested()));
+                snapshots.apply(erasure.name(), erasure.requested()));
     }
 
     private ErasureRemains remains(Map<ShardGroupId, Lsn> entries) {

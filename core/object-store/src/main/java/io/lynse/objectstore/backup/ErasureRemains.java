@@ -48,12 +48,15 @@ public record ErasureRemains(long objects, List<String> backups) {
             for (String name : reader.backupNames(owner)) {
                 List<StoredManifest> manifests =
                         reader.backup(owner, name).map(StoredBackup::manifests).orElse(List.of());
-                if (manifests.stream()
-                        .anyMatch(
-                                each ->
-                                        precedes(
-                                                each.erasedLsn(),
-                                                entries.getOrDefault(each.group(), Lsn.NONE))))
+                // The LSNs of a source are not comparable, because its history has diverged.
+                if (!owner.equals(cluster)
+                        || manifests.stream()
+                                .anyMatch(
+                                        each ->
+                                                precedes(
+                                                        each.erasedLsn(),
+                                                        entries.getOrDefault(
+                                                                each.group(), Lsn.NONE))))
                     backups.add(owner.equals(cluster) ? name : owner + "/" + name);
                 manifests.forEach(each -> each.files().forEach(file -> keys.remove(file.key())));
             }

@@ -136,6 +136,11 @@ class RowErasureIT {
 
             call(api, "/drop_collection", Map.of());
             assertThat(api.post("/erase", body(Map.of())).status()).isEqualTo(404);
+            api.call(
+                    "/required_collection",
+                    Map.of("database_name", "db", "collection_name", "next", "dim", 2));
+            var alias = Map.of("action", "create", "alias_name", "c", "collection_name", "next");
+            api.call("/change_aliases", Map.of("database_name", "db", "actions", List.of(alias)));
             new Commands(api).run("erase", "db/c", "--yes", "--dropped");
             sweepUntilComplete(api);
             assertThat(traces(KEPT)).isEmpty();

@@ -150,6 +150,8 @@ final class EmptyParts {
                     Expression.Call _,
                     Expression.Arithmetic _ ->
                     false;
+            // These often match every row.
+            case Expression.HasVector _, Expression.HasSparse _, Expression.InSlice _ -> false;
             default -> !negated;
         };
     }

@@ -43,6 +43,7 @@ class EmptyPartsTest {
                 "true AND 1 = 1 AND NOT has_id()",
                 "n <> 2 AND any_not_in('s', 'x') AND NOT has_id()",
                 "n = 1 OR NOT has_id()",
+                "in_slice(0, 1) AND NOT has_id()",
                 "(n = 2 OR NOT has_id()) AND (n = 3 OR true)",
                 "(n = 2 AND NOT has_id()) OR n NOT IN ()",
                 "(n IN ()) = false",
