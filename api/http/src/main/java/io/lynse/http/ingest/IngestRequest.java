@@ -13,7 +13,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.ParsePacer;
-import io.lynse.http.route.IdempotencyHeader;
+import io.lynse.http.routetable.IdempotencyHeader;
 import io.lynse.ingest.BodyScanner;
 import io.lynse.ingest.EventCollector;
 import io.lynse.ingest.EventOrigin;

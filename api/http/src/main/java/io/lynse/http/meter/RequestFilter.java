@@ -1,7 +1,7 @@
 package io.lynse.http.meter;
 
 import io.lynse.http.error.HttpErrors;
-import io.lynse.http.route.IdempotencyHeader;
+import io.lynse.http.routetable.IdempotencyHeader;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 

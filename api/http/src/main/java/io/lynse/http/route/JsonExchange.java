@@ -6,6 +6,7 @@ import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.routetable.IdempotencyHeader;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.memory.RequestMemory;

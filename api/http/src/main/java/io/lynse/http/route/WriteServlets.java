@@ -10,6 +10,7 @@ import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.IdempotencyHeader;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;

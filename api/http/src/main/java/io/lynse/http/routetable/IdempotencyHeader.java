@@ -1,5 +1,7 @@
-package io.lynse.http.route;
+package io.lynse.http.routetable;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.model.IdempotencyKey;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -28,7 +30,7 @@ public final class IdempotencyHeader {
      * Returns the request's key, or null if it has none. The caller must use the key, or call
      * {@link #markIgnored}.
      *
-     * @throws io.lynse.error.LynseException InvalidArgument if the header is invalid or repeated
+     * @throws LynseException InvalidArgument if the header is invalid or repeated
      */
     public static @Nullable IdempotencyKey key(
             HttpServletRequest request, HttpServletResponse response) {
@@ -36,8 +38,10 @@ public final class IdempotencyHeader {
         if (!values.hasMoreElements()) return null;
         var key = new IdempotencyKey(values.nextElement().strip());
         if (values.hasMoreElements()) {
-            throw RouteContext.invalid(
-                    IdempotencyKey.HEADER, "Idempotency-Key: the header appears more than once");
+            throw new LynseException(
+                    LynseError.invalid(
+                            IdempotencyKey.HEADER,
+                            "Idempotency-Key: the header appears more than once"));
         }
         response.setHeader(STATUS, "accepted");
         return key;
