@@ -64,8 +64,14 @@ public final class FormatLevel {
      */
     public static final int DATA_SAFETY = 13;
 
+    /**
+     * Also log segments that are clustered by label set, and incremental stream commits. Only the
+     * finalization of an upgrade starts them.
+     */
+    public static final int LOG_LAYOUT = 14;
+
     /** The level of this build. */
-    public static final int CURRENT = DATA_SAFETY;
+    public static final int CURRENT = LOG_LAYOUT;
 
     private FormatLevel() {}
 

@@ -9,7 +9,7 @@ public enum Release {
     V0_3("0.3.0", FormatLevel.LOG_LIFECYCLE),
     V0_4("0.4.0", FormatLevel.RESHARDING),
     V0_5("0.5.0", FormatLevel.PACKS),
-    V0_6("0.6.0", FormatLevel.DATA_SAFETY);
+    V0_6("0.6.0", FormatLevel.LOG_LAYOUT);
 
     private final String version;
     private final int formatLevel;
