@@ -126,7 +126,9 @@ final class StreamCommits implements DatasetFiles {
                         streams,
                         snapshot.eventIds(),
                         snapshot.contentIds(),
-                        snapshot.erasureLsn());
+                        snapshot.erasureLsn(),
+                        // Read after the flush, so that it covers every listed segment.
+                        table.usesLogLayout());
         prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
     }
 

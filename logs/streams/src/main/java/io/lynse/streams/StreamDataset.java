@@ -230,6 +230,16 @@ public final class StreamDataset implements Dataset, EventSource {
         return table.usesContentIds();
     }
 
+    /** See {@link StreamTable#usesLogLayout}. */
+    public boolean usesLogLayout() {
+        return table.usesLogLayout();
+    }
+
+    /** Enables the formats of a finalized upgrade. See {@link StreamTable#enableLogLayout}. */
+    public void enableLogLayout() {
+        table.enableLogLayout();
+    }
+
     /** Returns the number of streams that count toward the limit. Does not block. */
     public int streamCount() {
         return table.streamCount();

@@ -82,7 +82,8 @@ public final class StreamSalvage {
                                     manifest.eventIds(),
                                     // A push of the lost events must store them.
                                     ByteBuffer.allocate(0),
-                                    manifest.erasureLsn()))
+                                    manifest.erasureLsn(),
+                                    manifest.logLayout()))
                     .finish();
             return losses;
         }

@@ -90,6 +90,7 @@ public final class StandaloneLogBackend
     @Override
     public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         membership.requireStandalone(OPERATION);
+        shard.streams().enableFormats(membership.finalizedLevel());
         var request =
                 new IngestEntries(
                         ingest,

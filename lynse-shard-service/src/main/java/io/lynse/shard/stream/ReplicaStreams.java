@@ -4,12 +4,14 @@ import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
+import io.lynse.storage.Store;
 import io.lynse.streams.StreamDataset;
 
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,16 @@ public final class ReplicaStreams {
         } catch (LynseException quarantined) {
             return false;
         }
+    }
+
+    /**
+     * Enables the file formats of a finalized {@link FormatLevel}. A rebuild or a restore replaces
+     * the dataset, so callers repeat this call. Does not block, and does nothing in quarantine.
+     */
+    public void enableFormats(int level) {
+        Store open = engine.storage().storeIfOpen();
+        if (open != null && level >= FormatLevel.LOG_LAYOUT)
+            open.dataset(StreamDataset.class).enableLogLayout();
     }
 
     /** Returns the number of streams, or 0 in quarantine. Does not block. */

@@ -67,6 +67,7 @@ public final class StreamTable implements AutoCloseable {
     private long oldestOpenArrivalMillis;
     private volatile long bufferedBytes;
     private boolean closed;
+    private volatile boolean logLayout;
 
     /**
      * @param manifest the last commit, or null if there is none
@@ -86,6 +87,7 @@ public final class StreamTable implements AutoCloseable {
                         manifest == null ? ByteBuffer.allocate(0) : manifest.contentIds(),
                         IdWindow.IDS_MAX);
         if (manifest == null) return;
+        logLayout = manifest.logLayout();
         lastSequence = manifest.lastSequence();
         for (StreamManifest.ListedStream stream : manifest.streams()) {
             streams.put(
@@ -94,6 +96,20 @@ public final class StreamTable implements AutoCloseable {
                             .map(block -> EventBlock.open(stream.name(), block, directory, cache))
                             .toList());
         }
+    }
+
+    /**
+     * Returns whether files may have the formats of {@link io.lynse.model.FormatLevel#LOG_LAYOUT}.
+     * The members of a group switch at different entries, so the result must not affect which
+     * events a member has. Does not block.
+     */
+    public boolean usesLogLayout() {
+        return logLayout;
+    }
+
+    /** Makes {@link #usesLogLayout} true. The next commit makes that permanent. */
+    public void enableLogLayout() {
+        logLayout = true;
     }
 
     public synchronized boolean usesContentIds() {

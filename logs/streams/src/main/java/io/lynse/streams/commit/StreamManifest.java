@@ -47,6 +47,9 @@ import java.util.stream.Stream;
  * @param eventIds the remaining bytes are the records that {@code IdWindow} describes
  * @param contentIds the same for the window of content ids
  * @param erasureLsn the last entry that deleted events or dropped a stream, or {@link Lsn#NONE}
+ * @param logLayout whether segments may have the formats of {@link
+ *     io.lynse.model.FormatLevel#LOG_LAYOUT}. Version 6 records this, and has the fields of version
+ *     5.
  */
 public record StreamManifest(
         long generation,
@@ -55,7 +58,8 @@ public record StreamManifest(
         List<ListedStream> streams,
         ByteBuffer eventIds,
         ByteBuffer contentIds,
-        Lsn erasureLsn) {
+        Lsn erasureLsn,
+        boolean logLayout) {
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
     /** A local block has only segments, and a remote block has only objects. */
@@ -90,6 +94,7 @@ public record StreamManifest(
     private static final int VERSION_IDS = 3;
     private static final int VERSION_ERASURE = 4;
     private static final int VERSION_CONTENT_IDS = 5;
+    private static final int VERSION_LOG_LAYOUT = 6;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -108,6 +113,7 @@ public record StreamManifest(
                 eventIds.hasRemaining() ? VERSION_IDS : hasRemote ? VERSION_REMOTE : VERSION_LOCAL;
         if (!erasureLsn.equals(Lsn.NONE)) version = VERSION_ERASURE;
         if (contentIds.hasRemaining()) version = VERSION_CONTENT_IDS;
+        if (logLayout) version = VERSION_LOG_LAYOUT;
         out.writeInt(version);
         out.writeLong(generation);
         out.writeLong(lsn.value());
@@ -180,14 +186,14 @@ public record StreamManifest(
                 new DataInputStream(
                         new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
         int version = in.readInt();
-        if (version < VERSION_LOCAL || version > VERSION_CONTENT_IDS) {
+        if (version < VERSION_LOCAL || version > VERSION_LOG_LAYOUT) {
             throw new StorageOpenException(
                     "the manifest "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports versions up to "
-                            + VERSION_CONTENT_IDS
+                            + VERSION_LOG_LAYOUT
                             + "; run a newer version of Lynse");
         }
         long generation = in.readLong();
@@ -210,7 +216,8 @@ public record StreamManifest(
                 streams,
                 ByteBuffer.wrap(ids),
                 ByteBuffer.wrap(contentIds),
-                erasureLsn);
+                erasureLsn,
+                version >= VERSION_LOG_LAYOUT);
     }
 
     private static ListedBlock readBlock(DataInputStream in, int version) throws IOException {
