@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
@@ -32,7 +33,6 @@ public final class QueryGate {
 
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(5);
     static final int QUEUED_MAX = 256;
-    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration[] BUCKETS =
             LongStream.of(5, 25, 100, 250, 1_000, 2_500, 10_000, 30_000, 120_000)
                     .mapToObj(Duration::ofMillis)
@@ -54,6 +54,7 @@ public final class QueryGate {
 
     private final int concurrentMax;
     private final Duration timeout;
+    private final LongSupplier clock;
     private final FairSlots slots;
     private final FairSlots queueSlots;
     private final Map<Ending, Counter> endings = new EnumMap<>(Ending.class);
@@ -61,6 +62,15 @@ public final class QueryGate {
     private final Counter scanned;
 
     QueryGate(int concurrentMax, Duration requestTimeout, MeterRegistry registry) {
+        this(concurrentMax, requestTimeout, registry, System::nanoTime);
+    }
+
+    QueryGate(
+            int concurrentMax,
+            Duration requestTimeout,
+            MeterRegistry registry,
+            LongSupplier clock) {
+        this.clock = clock;
         this.concurrentMax = concurrentMax;
         timeout = requestTimeout.compareTo(TIMEOUT_MAX) < 0 ? requestTimeout : TIMEOUT_MAX;
         slots = new FairSlots(concurrentMax);
@@ -96,7 +106,7 @@ public final class QueryGate {
 
     /** Returns the deadline of the current query, if it starts now. */
     public Deadline deadline() {
-        return Deadline.after(timeout).controlledBy(RunningQuery.currentControl());
+        return Deadline.after(timeout, clock).controlledBy(RunningQuery.currentControl());
     }
 
     /** Runs a query, or throws TOO_MANY_REQUESTS without waiting. */
@@ -128,17 +138,16 @@ public final class QueryGate {
     }
 
     /**
-     * Runs a query after a wait in a bounded queue. A dashboard sends the queries of all its panels
-     * at once, and does not retry. Such queries take at most half of the slots, so that a dashboard
-     * does not make {@link #run} fail.
+     * Runs a query after a wait in a bounded queue, at most until its deadline. A dashboard sends
+     * the queries of all its panels at once, and does not retry. Such queries take at most half of
+     * the slots, so that a dashboard does not make {@link #run} fail.
      */
     public <T> T runQueued(Function<Deadline, T> query) {
         RunningQuery running = RunningQuery.current();
         Deadline deadline = deadline();
-        Deadline admission = deadline.atMost(QUEUE_TIMEOUT);
-        acquire(queueSlots, running, admission);
+        acquire(queueSlots, running, deadline);
         try {
-            acquire(slots, running, admission);
+            acquire(slots, running, deadline);
             return runAdmitted(running, query, deadline);
         } finally {
             queueSlots.release(running.key());

@@ -16,6 +16,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 class QueryGateTest {
@@ -61,5 +64,39 @@ class QueryGateTest {
         result.complete("done");
         for (int i = 0; i < admitted; i++) assertThat(burst.take().get()).isEqualTo("done");
         assertThat(gate.active()).isZero();
+    }
+
+    @Test
+    void aQueuedQueryWaitsUntilItsOwnDeadline() throws Exception {
+        assertThat(queueFor(Duration.ofMinutes(1)).get()).isEqualTo("done");
+        assertThatThrownBy(queueFor(Duration.ofMinutes(5))::get)
+                .cause()
+                .isInstanceOfSatisfying(
+                        QueryException.class,
+                        failure ->
+                                assertThat(failure.code())
+                                        .isEqualTo(QueryException.Code.TOO_MANY_REQUESTS));
+    }
+
+    /** Queues a query behind another one. Each reading of the clock advances it by the tick. */
+    private static Future<String> queueFor(Duration tick) {
+        var nanos = new AtomicLong();
+        var gate =
+                new QueryGate(
+                        1,
+                        Duration.ofMinutes(5),
+                        new SimpleMeterRegistry(),
+                        () -> nanos.addAndGet(tick.toNanos()));
+        var queued =
+                new FutureTask<String>(
+                        () -> TestQueries.runAs("key", () -> gate.runQueued(_ -> "done")));
+        Function<Deadline, Future<String>> holdSlot =
+                _ -> {
+                    Thread waiter = Thread.ofPlatform().start(queued);
+                    while (waiter.isAlive() && waiter.getState() != Thread.State.TIMED_WAITING)
+                        LockSupport.parkNanos(1_000_000);
+                    return queued;
+                };
+        return TestQueries.runAs("key", () -> gate.runQueued(holdSlot));
     }
 }
